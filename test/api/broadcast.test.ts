@@ -244,43 +244,39 @@ describe("the broadcast lane to a sink of CloudEvents over HTTP", () => {
 });
 
 describe("a machine's life", () => {
-  it(
-    "is the same whether its observers are there, killed or wiped, and all they are told is in the catalogue",
-    { timeout: 180_000 },
-    async () => {
-      await using server = await startNatsServer();
-      const broadcast: { lane?: Broadcast; counted?: (result: string) => Promise<number> } = {};
-      Object.assign(broadcast, await open(`nats://${server.address}`));
-      const observe = (event: HubEvent) => broadcast.lane?.observe(event);
-      await using play = openPlay(stage.theatre(), { functions: allFunctions, seed: 1, observe });
-      const { actor, lives, names } = play;
-      await actor.prepare([["pool", 10, 19]], { cluster: fromPools(names, "pool") });
-      await lives.start();
-      await actor.createMachine("m1");
-      await actor.provisioned("m1");
-      await vi.waitFor(async () => expect(await broadcast.counted!("sent")).toBeGreaterThan(10), eventually);
-      await server.kill();
-      await actor.createMachine("m2");
-      await actor.provisioned("m2");
-      await server.wipe();
-      await server.start();
-      for (const name of ["m1", "m2"]) await actor.deleteMachine(name);
-      await actor.gone("m1", "m2");
-      await play.rest();
-      expect(leftOnHarvester(play)).toEqual([]);
-      expectSound(play);
-      const stored = await vi.waitFor(async () => {
-        const all = await storedIn(server.address);
-        expect(all.map(({ headers }) => headers["ce-type"])).toContain("dev.capfn.machine.deleted");
-        return all;
-      }, eventually);
-      expect(stored.map(({ headers }) => headers["ce-type"])).toContain("dev.capfn.step.ended");
-      for (const { headers, data } of stored) {
-        const type = headers["ce-type"] ?? "";
-        if (!isEventType(type)) throw new Error(`${type} is not in the catalogue`);
-        expect(eventDetails[type].data.safeParse(data).error).toBeUndefined();
-      }
-      expect(JSON.stringify(stored)).not.toMatch(/apiVersion: v1|BEGIN|cloud-config/);
-    },
-  );
+  it("is the same whether its observers are there, killed or wiped, and all they are told is in the catalogue", async () => {
+    await using server = await startNatsServer();
+    const broadcast: { lane?: Broadcast; counted?: (result: string) => Promise<number> } = {};
+    Object.assign(broadcast, await open(`nats://${server.address}`));
+    const observe = (event: HubEvent) => broadcast.lane?.observe(event);
+    await using play = openPlay(stage.theatre(), { functions: allFunctions, seed: 1, observe });
+    const { actor, lives, names } = play;
+    await actor.prepare([["pool", 10, 19]], { cluster: fromPools(names, "pool") });
+    await lives.start();
+    await actor.createMachine("m1");
+    await actor.provisioned("m1");
+    await vi.waitFor(async () => expect(await broadcast.counted!("sent")).toBeGreaterThan(10), eventually);
+    await server.kill();
+    await actor.createMachine("m2");
+    await actor.provisioned("m2");
+    await server.wipe();
+    await server.start();
+    for (const name of ["m1", "m2"]) await actor.deleteMachine(name);
+    await actor.gone("m1", "m2");
+    await play.rest();
+    expect(leftOnHarvester(play)).toEqual([]);
+    expectSound(play);
+    const stored = await vi.waitFor(async () => {
+      const all = await storedIn(server.address);
+      expect(all.map(({ headers }) => headers["ce-type"])).toContain("dev.capfn.machine.deleted");
+      return all;
+    }, eventually);
+    expect(stored.map(({ headers }) => headers["ce-type"])).toContain("dev.capfn.step.ended");
+    for (const { headers, data } of stored) {
+      const type = headers["ce-type"] ?? "";
+      if (!isEventType(type)) throw new Error(`${type} is not in the catalogue`);
+      expect(eventDetails[type].data.safeParse(data).error).toBeUndefined();
+    }
+    expect(JSON.stringify(stored)).not.toMatch(/apiVersion: v1|BEGIN|cloud-config/);
+  });
 });

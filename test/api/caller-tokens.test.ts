@@ -146,7 +146,7 @@ test("while the API server does not answer nobody new is let in, and nobody is c
     await plane.apiServer.start();
   }
   await expect.poll(() => answerTo(fresh), { timeout: 60_000 }).toBe(400);
-}, 120_000);
+});
 
 test("a token counts for a minute at most after its account is deleted", async () => {
   await client.create(serviceAccounts, account("capfn-leaving"));
@@ -171,7 +171,7 @@ test("a token counts for a minute at most after its account is deleted", async (
   expect(await review(token)).toEqual({ user });
   await own.advance(1);
   expect(await review(token)).toEqual({ refused: "notAuthenticated" });
-}, 120_000);
+});
 
 /** What the function's process has written until now. */
 async function logSoFar(): Promise<string> {

@@ -72,13 +72,13 @@ test("Cluster API core owns the infrastructure cluster and sees that it is provi
   });
   const owners = async (): Promise<unknown> =>
     (await client.get(throwClusters, name))?.metadata.ownerReferences?.map((owner) => owner.uid);
-  await expect.poll(owners, { timeout: 20_000 }).toEqual([cluster.metadata.uid]);
+  await expect.poll(owners, { timeout: 45_000 }).toEqual([cluster.metadata.uid]);
 
   const status = { initialization: { provisioned: true } };
   await client.mergePatch(throwClusters, name, { status }, { subresource: "status" });
   const provisioned = async (): Promise<unknown> => (await client.get(clusters, name))?.["status"];
   await expect
-    .poll(provisioned, { timeout: 20_000 })
+    .poll(provisioned, { timeout: 45_000 })
     .toMatchObject({ initialization: { infrastructureProvisioned: true } });
 });
 

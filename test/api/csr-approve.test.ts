@@ -86,7 +86,7 @@ beforeAll(async () => {
     await operator.stop(0);
     client.close();
   });
-}, 120_000);
+});
 afterAll(() => undo.disposeAsync());
 
 /** A machine with a Node and an address, as Cluster API and machine-observe leave it. */
@@ -197,4 +197,4 @@ test("a kubelet gets its serving certificate approved by the API server's own ru
   const other = await askAs("node-b", { name: "node-b", address: "10.50.0.11" });
   await expect.poll(() => verdicts(other), { timeout: 60_000 }).toEqual(["Approved"]);
   expect(await verdicts(foreign)).toEqual([]);
-}, 200_000);
+});

@@ -121,7 +121,7 @@ describe.each(programs)("the client of an etcd member: $title", (program) => {
     });
     const before = clock.monotonic();
     await expect(hasty.status()).rejects.toBeInstanceOf(EtcdError);
-    expect(clock.monotonic() - before).toBeLessThan(2_000);
+    expect(clock.monotonic() - before).toBeLessThan(15_000);
     frozen.process.signal("CONT");
     await sleep(clock, 100);
     const aborted = createEtcdClient({

@@ -79,24 +79,24 @@ describe.each(await etcdProgramsHere())("$title", (program) => {
   test("that is full takes writes again, after every member gave its space back one by one", async () => {
     await fill();
     const alarms = async () => (await etcd.member("cp-2").client.alarms()).map(({ type }) => type);
-    await expect.poll(alarms, { timeout: 30_000 }).toContain("NOSPACE");
+    await expect.poll(alarms).toContain("NOSPACE");
     const ill = etcd.member("cp-3");
     ill.process.signal("STOP");
     const held = stage();
     // If it was the leader, the others first choose another.
     const outcomeOf = () => run(held).catch(() => undefined);
-    await expect.poll(outcomeOf, { timeout: 60_000, interval: 500 }).toMatchObject({ kind: "requeueAfter" });
+    await expect.poll(outcomeOf, { interval: 500 }).toMatchObject({ kind: "requeueAfter" });
     expect(new Set(held.announced.map(({ event }) => event.reason))).toEqual(new Set(["EtcdReliefHeld"]));
     expect(asked(held)).toBe("NOSPACE");
     ill.process.signal("CONT");
 
     const lost = stage({ mayWrite: false });
-    await expect.poll(() => run(lost).catch(String), { timeout: 30_000 }).toContain("no longer leading");
+    await expect.poll(() => run(lost).catch(String)).toContain("no longer leading");
 
     const first = stage();
     takesMinutes(first);
     await expect
-      .poll(() => run(first), { timeout: 60_000, interval: 1_000 })
+      .poll(() => run(first), { interval: 1_000 })
       .toEqual({ kind: "requeueAfter", afterMs: 1, reason: "the other members of etcd follow" });
     expect(asked(first)).toBe("NOSPACE");
     const sizes = await Promise.all(
@@ -105,7 +105,7 @@ describe.each(await etcdProgramsHere())("$title", (program) => {
     expect(sizes.filter((size) => size < 1_000_000n)).toHaveLength(1);
 
     const deps = stage();
-    await expect.poll(() => run(deps), { timeout: 60_000, interval: 1_000 }).toEqual({ kind: "done" });
+    await expect.poll(() => run(deps), { interval: 1_000 }).toEqual({ kind: "done" });
     expect(asked(deps)).toBeUndefined();
     for (const { client } of etcd.members) {
       expect((await client.status()).dbSizeBytes).toBeLessThan(1_000_000n);

@@ -107,7 +107,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
       await using play = await staged(["cp-1", "cp-2", "cp-3"]);
       const { name } = await play.etcd.leader();
       play.deletion(name);
-      await expect.poll(() => play.run(name), { timeout: 30_000 }).toEqual({ kind: "done" });
+      await expect.poll(() => play.run(name)).toEqual({ kind: "done" });
       expect(await play.members()).not.toContain(name);
       expect(events(play)).toEqual(["EtcdLeaderMoved", "EtcdMemberRemoved"]);
     });
@@ -117,7 +117,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
       const { name, process } = await play.etcd.leader();
       await process.stop();
       play.deletion(name);
-      await expect.poll(() => play.run(name), { timeout: 60_000, interval: 1_000 }).toEqual({ kind: "done" });
+      await expect.poll(() => play.run(name), { interval: 1_000 }).toEqual({ kind: "done" });
       expect(await play.members()).toHaveLength(2);
       expect(events(play).filter((reason) => reason === "EtcdMemberRemoved")).toHaveLength(1);
     });
@@ -141,9 +141,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
       expect(await play.members()).toHaveLength(3);
       expect(play.hooked(target.name)).toBe(true);
       other.process.signal("CONT");
-      await expect
-        .poll(() => play.run(target.name), { timeout: 60_000, interval: 1_000 })
-        .toEqual({ kind: "done" });
+      await expect.poll(() => play.run(target.name), { interval: 1_000 }).toEqual({ kind: "done" });
       expect(await play.members()).not.toContain(target.name);
     });
 
@@ -216,7 +214,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
     test("is never one whose name only begins like that of the machine's Node", async ({ expect }) => {
       await using play = await staged(["cp", "cp-2-ab12", "cp-0f3a9c1d"]);
       play.deletion("cp");
-      await expect.poll(() => play.run("cp"), { timeout: 30_000 }).toEqual({ kind: "done" });
+      await expect.poll(() => play.run("cp")).toEqual({ kind: "done" });
       expect(await play.members()).toEqual(["cp-0f3a9c1d", "cp-2-ab12"]);
       expect(await play.run("cp")).toEqual({ kind: "done" });
       expect(await play.members()).toHaveLength(2);
@@ -245,7 +243,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
         kind: "waitFor",
         reason: "Machine cp-4 of the same control plane goes first",
       });
-      await expect.poll(() => play.run("cp-4"), { timeout: 30_000 }).toEqual({ kind: "done" });
+      await expect.poll(() => play.run("cp-4")).toEqual({ kind: "done" });
       expect(await play.run("cp-5")).toMatchObject({ kind: "waitFor" });
       expect(await play.members()).toHaveLength(4);
       play.deps.management.drop(machines, { namespace: place.namespace, name: "cp-4" });
@@ -256,9 +254,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
       expect(await play.run("cp-5")).toMatchObject({ reason: "MemberJoining" });
       await play.etcd.join("cp-6", address);
       await sleep(clock, 5_200);
-      await expect
-        .poll(() => play.run("cp-5"), { timeout: 60_000, interval: 1_000 })
-        .toEqual({ kind: "done" });
+      await expect.poll(() => play.run("cp-5"), { interval: 1_000 }).toEqual({ kind: "done" });
       expect(await play.members()).toEqual(["cp-1", "cp-2", "cp-3", "cp-6"]);
     });
   });
@@ -285,7 +281,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
       });
       expect(await play.members()).toHaveLength(left);
       expect(play.hooked(name)).toBe(true);
-      await expect.poll(() => play.run(name), { timeout: 30_000, interval: 1_000 }).toEqual({ kind: "done" });
+      await expect.poll(() => play.run(name), { interval: 1_000 }).toEqual({ kind: "done" });
       expect(await play.members()).toHaveLength(2);
       expect(play.hooked(name)).toBe(false);
     });

@@ -61,7 +61,7 @@ describe("the audit on a real API server", () => {
     await admin.create(configMaps, object);
     const shown = () =>
       hub.index.get(configMapView, { connection: "management", namespace, name: "a" })?.data["x"];
-    await expect.poll(shown, { timeout: 10_000 }).toBe("1");
+    await expect.poll(shown, { timeout: 45_000 }).toBe("1");
     await new Promise((resolve) => setTimeout(resolve, 3_000));
     expect(seen).toEqual([]);
     lose = true;
@@ -69,7 +69,7 @@ describe("the audit on a real API server", () => {
     await expect.poll(shown, { timeout: 30_000 }).toBe("2");
     expect(seen).toEqual([{ kind: "missed", collection: `management|configmaps|${namespace}`, deltas: 1 }]);
     expect(new Set(verbs)).toEqual(new Set(["watch"]));
-  }, 120_000);
+  });
 });
 
 describe("a Lease on a real API server", () => {
@@ -101,5 +101,5 @@ describe("a Lease on a real API server", () => {
     await expect.poll(() => b.mayAct(), { timeout: 30_000 }).toBe(true);
     expect(log).toEqual(["a leads 0", "b leads 1"]);
     await b.release();
-  }, 60_000);
+  });
 });

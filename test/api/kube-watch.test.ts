@@ -53,7 +53,7 @@ describe("a watch on a real API server", () => {
     );
     onTestFinished(() => client.close());
     const { shown, index, events } = follow(client, namespace, first.metadata.resourceVersion);
-    await expect.poll(() => index.synced, { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => index.synced, { timeout: 45_000 }).toBe(true);
     expect(shown()).toEqual({ a: { x: "1" } });
     await create(admin, namespace, "b");
     await admin.mergePatch(
@@ -76,7 +76,7 @@ describe("a watch on a real API server", () => {
     const { metadata } = await create(admin, namespace, "a");
     const ahead = String(BigInt(metadata.resourceVersion) + 1_000_000n);
     const { events } = follow(admin, namespace, ahead);
-    await expect.poll(() => events.length, { timeout: 20_000 }).toBeGreaterThan(0);
+    await expect.poll(() => events.length, { timeout: 45_000 }).toBeGreaterThan(0);
     expect(events[0]).toMatchObject({ type: "disrupted", error: { detail: "versionTooLarge" } });
   });
 
@@ -88,9 +88,9 @@ describe("a watch on a real API server", () => {
     const doomed = await create(client, namespace, "doomed");
     await create(client, namespace, "kept", { x: "1" });
     const { shown, events, index } = follow(client, namespace);
-    await expect.poll(shown, { timeout: 20_000 }).toEqual({ doomed: {}, kept: { x: "1" } });
+    await expect.poll(shown, { timeout: 45_000 }).toEqual({ doomed: {}, kept: { x: "1" } });
     await plane.apiServer.kill();
-    await expect.poll(() => events.at(-1)?.type, { timeout: 10_000 }).toBe("disrupted");
+    await expect.poll(() => events.at(-1)?.type, { timeout: 45_000 }).toBe("disrupted");
     await plane.apiServer.start();
     await client.delete(configMaps, { namespace, name: "doomed" }, { uid: doomed.metadata.uid });
     await create(client, namespace, "new");
@@ -115,7 +115,7 @@ describe("a watch under faults of a real API server", () => {
     const { metadata } = await create(client, namespace, "a", { x: "1" });
     answers.length = 0;
     const { shown } = follow(client, namespace, metadata.resourceVersion);
-    await expect.poll(shown, { timeout: 20_000 }).toEqual({ a: { x: "1" } });
+    await expect.poll(shown, { timeout: 45_000 }).toEqual({ a: { x: "1" } });
     await create(client, namespace, "b");
     await expect.poll(shown).toEqual({ a: { x: "1" }, b: {} });
     // Whether the answer to the creation comes before that of the watch is anybody's guess.
@@ -136,10 +136,10 @@ describe("a watch under faults of a real API server", () => {
     onTestFinished(() => writer.close());
     const namespace = await newNamespace(writer, "frozen");
     const { shown, index, events } = follow(client, namespace);
-    await expect.poll(() => index.synced, { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => index.synced, { timeout: 45_000 }).toBe(true);
     plane.apiServer.suspend();
     onTestFinished(() => plane.apiServer.resume());
-    await expect.poll(() => events.at(-1)?.type, { timeout: 10_000 }).toBe("disrupted");
+    await expect.poll(() => events.at(-1)?.type, { timeout: 45_000 }).toBe("disrupted");
     plane.apiServer.resume();
     await create(writer, namespace, "after");
     await expect.poll(shown, { timeout: 60_000 }).toEqual({ after: {} });

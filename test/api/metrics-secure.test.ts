@@ -118,4 +118,4 @@ test("figures are for accounts that may read them, by the chart's own rights and
   expect(service).toMatchObject({
     spec: { ports: expect.arrayContaining([expect.objectContaining({ name: "metrics" })]) },
   });
-}, 120_000);
+});

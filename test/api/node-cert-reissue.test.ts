@@ -129,7 +129,7 @@ describe.skipIf("missing" in packages)("certificates that are renewed on a machi
     await made.restart();
     expect(await world.run()).toEqual({ kind: "done" });
     expect(world.condition()).toMatchObject({ status: "True" });
-  }, 60_000);
+  });
 
   test.each([
     [

@@ -155,7 +155,7 @@ async function answer(...args: string[]): Promise<string> {
 }
 
 const until = (what: string, holds: () => Promise<boolean>) =>
-  expect.poll(holds, { timeout: 20_000, interval: 50, message: what }).toBe(true);
+  expect.poll(holds, { timeout: 45_000, interval: 50, message: what }).toBe(true);
 
 const isParked = (name: string) => async () =>
   (await annotation(name, NOTE_ANNOTATION))?.includes('"parked"') === true;

@@ -145,49 +145,41 @@ async function says(where: string, reason: string, message: RegExp): Promise<voi
   await expect.poll(found, { timeout: 30_000 }).toMatch(new RegExp(`^${reason}: ${message.source}`));
 }
 
-test(
-  "a cluster waits for Rancher to be there, then is put into its workspace and labelled, with the function's own rights [check 50]",
-  { timeout: 180_000 },
-  async () => {
-    await readyCluster("team-a", "Cluster");
-    await says("team-a", "FleetIntegrationInProgress", /Rancher is not installed/);
+test("a cluster waits for Rancher to be there, then is put into its workspace and labelled, with the function's own rights [check 50]", async () => {
+  await readyCluster("team-a", "Cluster");
+  await says("team-a", "FleetIntegrationInProgress", /Rancher is not installed/);
 
-    await installManifests(admin, [...rancherKinds(), namespace(WORKSPACE)], systemClock());
-    await lookAgain("team-a", "installed");
-    await says("team-a", "FleetIntegrationInProgress", /Rancher Turtles has not imported the cluster yet/);
+  await installManifests(admin, [...rancherKinds(), namespace(WORKSPACE)], systemClock());
+  await lookAgain("team-a", "installed");
+  await says("team-a", "FleetIntegrationInProgress", /Rancher Turtles has not imported the cluster yet/);
 
-    const name = await playTurtles("team-a", { theirs: "kept" });
-    await lookAgain("team-a", "imported");
-    await says("team-a", "FleetIntegrationReady", /$/);
-    expect(await admin.get(rancherClusters, { name })).toMatchObject({
-      spec: { displayName: "demo", fleetWorkspaceName: WORKSPACE },
+  const name = await playTurtles("team-a", { theirs: "kept" });
+  await lookAgain("team-a", "imported");
+  await says("team-a", "FleetIntegrationReady", /$/);
+  expect(await admin.get(rancherClusters, { name })).toMatchObject({
+    spec: { displayName: "demo", fleetWorkspaceName: WORKSPACE },
+  });
+  expect(await admin.get(fleetClusters, { namespace: WORKSPACE, name })).toMatchObject({
+    metadata: { labels: { theirs: "kept", cni: "calico", "cluster.x-k8s.io/cluster-name": "demo" } },
+    spec: { clientID: "kept" },
+  });
+});
+
+test("clusters of one name in two namespaces share a workspace, and no bundles", async () => {
+  await readyCluster("team-b", "Namespace");
+  await playTurtles("team-b");
+  await lookAgain("team-b", "imported");
+  await says("team-b", "FleetIntegrationReady", /$/);
+  for (const where of ["team-a", "team-b"]) {
+    const options = optionsWith({ name: "demo", namespace: where });
+    const repository = gitRepoOf(options, {
+      mode: "fleet",
+      repository: "https://git.test",
+      branch: "main",
     });
-    expect(await admin.get(fleetClusters, { namespace: WORKSPACE, name })).toMatchObject({
-      metadata: { labels: { theirs: "kept", cni: "calico", "cluster.x-k8s.io/cluster-name": "demo" } },
-      spec: { clientID: "kept" },
-    });
-  },
-);
-
-test(
-  "clusters of one name in two namespaces share a workspace, and no bundles",
-  { timeout: 180_000 },
-  async () => {
-    await readyCluster("team-b", "Namespace");
-    await playTurtles("team-b");
-    await lookAgain("team-b", "imported");
-    await says("team-b", "FleetIntegrationReady", /$/);
-    for (const where of ["team-a", "team-b"]) {
-      const options = optionsWith({ name: "demo", namespace: where });
-      const repository = gitRepoOf(options, {
-        mode: "fleet",
-        repository: "https://git.test",
-        branch: "main",
-      });
-      expect(await selectedBy(repository)).toEqual([`c-${where}`]);
-    }
-  },
-);
+    expect(await selectedBy(repository)).toEqual([`c-${where}`]);
+  }
+});
 
 /** Fleet's clusters that a GitRepo is for. */
 async function selectedBy(repository: NewObject): Promise<string[]> {

@@ -139,7 +139,7 @@ describe("two hubs that share one pool", () => {
     },
   );
 
-  it("leave a machine without their label alone, to the byte", { timeout: 120_000 }, async () => {
+  it("leave a machine without their label alone, to the byte", async () => {
     await using play = openPlay(theatre, { functions: allFunctions, seed: 2 });
     const { actor, names } = play;
     const { M } = theatre.clients;
@@ -192,45 +192,40 @@ async function rolesIn(namespace: string, ledger: boolean) {
 }
 
 describe("a hub with --namespace of two namespaces", () => {
-  it(
-    "does its work in both with Roles there and no right over the cluster",
-    { timeout: 240_000 },
-    async () => {
-      await using one = openPlay(theatre, { functions: allFunctions, seed: 3 });
-      await using two = openPlay(theatre, { functions: allFunctions, seed: 4 });
-      const plays: Play[] = [one, two];
-      for (const [n, { actor, names }] of plays.entries()) {
-        await actor.prepare([["pool", 10, 20]], { cluster: fromPools(names, "pool") });
-        await installManifests(theatre.clients.M, await rolesIn(names.namespace, n === 0), testHost().clock);
-      }
-      const began = Date.now();
-      const both = plays.map(({ names }) => names.namespace).join(",");
-      const run = await hub(ACCOUNT, "-n", both, "--ledger-namespace", one.names.namespace);
-      for (const { actor } of plays) {
-        await actor.createMachine("m1");
-        await actor.provisioned("m1");
-        await actor.deleteMachine("m1");
-        await actor.gone("m1");
-      }
-      for (const play of plays) {
-        await play.rest();
-        expect(leftOnHarvester(play)).toEqual([]);
-        expectSound(play);
-      }
-      run.process.kill("SIGTERM");
-      expect(await run.ended).toMatchObject({ code: 0 });
-      const refused = new Set<string>();
-      const everywhere = new Set<string>();
-      for await (const request of readAuditLog(plane.auditLogPath)) {
-        const { user, verb, resource, namespace, name, code, receivedAt } = request;
-        if (user !== ACCOUNT || receivedAt < began) continue;
-        if (code === 403) refused.add(`${verb} ${resource} ${namespace ?? ""}/${name ?? ""}`);
-        if (namespace === undefined && ["list", "watch"].includes(verb))
-          everywhere.add(`${verb} ${resource}`);
-      }
-      // The uid of kube-system is its id of the cluster; it does without where it may not be read.
-      expect([...refused]).toEqual(["get namespaces kube-system/kube-system"]);
-      expect([...everywhere]).toEqual([]);
-    },
-  );
+  it("does its work in both with Roles there and no right over the cluster", async () => {
+    await using one = openPlay(theatre, { functions: allFunctions, seed: 3 });
+    await using two = openPlay(theatre, { functions: allFunctions, seed: 4 });
+    const plays: Play[] = [one, two];
+    for (const [n, { actor, names }] of plays.entries()) {
+      await actor.prepare([["pool", 10, 20]], { cluster: fromPools(names, "pool") });
+      await installManifests(theatre.clients.M, await rolesIn(names.namespace, n === 0), testHost().clock);
+    }
+    const began = Date.now();
+    const both = plays.map(({ names }) => names.namespace).join(",");
+    const run = await hub(ACCOUNT, "-n", both, "--ledger-namespace", one.names.namespace);
+    for (const { actor } of plays) {
+      await actor.createMachine("m1");
+      await actor.provisioned("m1");
+      await actor.deleteMachine("m1");
+      await actor.gone("m1");
+    }
+    for (const play of plays) {
+      await play.rest();
+      expect(leftOnHarvester(play)).toEqual([]);
+      expectSound(play);
+    }
+    run.process.kill("SIGTERM");
+    expect(await run.ended).toMatchObject({ code: 0 });
+    const refused = new Set<string>();
+    const everywhere = new Set<string>();
+    for await (const request of readAuditLog(plane.auditLogPath)) {
+      const { user, verb, resource, namespace, name, code, receivedAt } = request;
+      if (user !== ACCOUNT || receivedAt < began) continue;
+      if (code === 403) refused.add(`${verb} ${resource} ${namespace ?? ""}/${name ?? ""}`);
+      if (namespace === undefined && ["list", "watch"].includes(verb)) everywhere.add(`${verb} ${resource}`);
+    }
+    // The uid of kube-system is its id of the cluster; it does without where it may not be read.
+    expect([...refused]).toEqual(["get namespaces kube-system/kube-system"]);
+    expect([...everywhere]).toEqual([]);
+  });
 });

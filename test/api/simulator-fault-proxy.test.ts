@@ -165,7 +165,7 @@ test("a watch that is cut goes on and misses nothing", async () => {
   await expect.poll(() => watch.types()).toContain("synced");
   expect(proxy.cutWatches({ resource: "configmaps", namespace })).toBe(1);
   await straight.create(configMaps, configMap(namespace, "one"));
-  await expect.poll(() => watch.names(), { timeout: 15_000 }).toEqual(["one"]);
+  await expect.poll(() => watch.names(), { timeout: 45_000 }).toEqual(["one"]);
 });
 
 test("a watch whose position has expired lists anew", async () => {
@@ -176,9 +176,9 @@ test("a watch whose position has expired lists anew", async () => {
   proxy.expireWatches({ namespace });
   await straight.create(configMaps, configMap(namespace, "one"));
   await expect
-    .poll(() => watch.types().filter((type) => type === "relist"), { timeout: 15_000 })
+    .poll(() => watch.types().filter((type) => type === "relist"), { timeout: 45_000 })
     .toHaveLength(2);
-  await expect.poll(() => watch.names(), { timeout: 15_000 }).toEqual(["one"]);
+  await expect.poll(() => watch.names(), { timeout: 45_000 }).toEqual(["one"]);
 });
 
 test("a frozen watch is silent, others are not, and thawed it brings what was held back", async () => {

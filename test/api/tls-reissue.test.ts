@@ -35,7 +35,7 @@ beforeAll(async () => {
     await operator.stop(0);
     client.close();
   });
-}, 120_000);
+});
 afterAll(() => undo.disposeAsync());
 
 const DAY_S = 86_400;

@@ -9,7 +9,6 @@ import { comeBeside, createBeside, machineBeside } from "#test/api/faults/cluste
 import { expectSound, faultStage, leftOnHarvester } from "#test/api/faults/stage.ts";
 
 const stage = faultStage();
-const LONG = { timeout: 180_000 };
 
 /** A name of the trial with so many characters. */
 function filled(text: string, length: number): string {
@@ -34,41 +33,37 @@ function playIn(names: (own: TrialNames) => TrialNames): Play {
   });
 }
 
-test(
-  "with the longest names a cluster and a machine come, and go without a trace [check 39]",
-  LONG,
-  async () => {
-    await using play = playIn(longest);
-    const { actor, history, lives } = play;
-    const { M } = actor.theatre.clients;
-    const names = longest(play.names);
-    await actor.prepare([]);
-    await lives.start();
-    await createBeside(play, names);
-    await machineBeside(play, names, "cp");
-    await comeBeside(play, names, "cp");
-    await play.rest();
+test("with the longest names a cluster and a machine come, and go without a trace [check 39]", async () => {
+  await using play = playIn(longest);
+  const { actor, history, lives } = play;
+  const { M } = actor.theatre.clients;
+  const names = longest(play.names);
+  await actor.prepare([]);
+  await lives.start();
+  await createBeside(play, names);
+  await machineBeside(play, names, "cp");
+  await comeBeside(play, names, "cp");
+  await play.rest();
 
-    const at = { namespace: names.namespace, name: names.cluster };
-    const own = await M.get(harvesterClusters, at);
-    const uid = own?.metadata.uid ?? "";
-    expect(leftOfCluster(names, history.state, uid).length).toBeGreaterThan(0);
-    const machine = { namespace: names.namespace, name: names.machine("cp") };
-    const { metadata } = (await M.get(harvesterMachines, machine))!;
-    await M.delete(harvesterMachines, machine, { uid: metadata.uid });
-    await M.delete(harvesterClusters, at, { uid });
-    await actor.until(
-      "the cluster is gone",
-      () => history.get("M", "harvesterclusters", `${at.namespace}/${at.name}`) === undefined,
-    );
-    await play.rest();
-    expect(leftOfCluster(names, history.state, uid)).toEqual([]);
-    expect(leftOnHarvester(play)).toEqual([]);
-    expectSound(play);
-  },
-);
+  const at = { namespace: names.namespace, name: names.cluster };
+  const own = await M.get(harvesterClusters, at);
+  const uid = own?.metadata.uid ?? "";
+  expect(leftOfCluster(names, history.state, uid).length).toBeGreaterThan(0);
+  const machine = { namespace: names.namespace, name: names.machine("cp") };
+  const { metadata } = (await M.get(harvesterMachines, machine))!;
+  await M.delete(harvesterMachines, machine, { uid: metadata.uid });
+  await M.delete(harvesterClusters, at, { uid });
+  await actor.until(
+    "the cluster is gone",
+    () => history.get("M", "harvesterclusters", `${at.namespace}/${at.name}`) === undefined,
+  );
+  await play.rest();
+  expect(leftOfCluster(names, history.state, uid)).toEqual([]);
+  expect(leftOnHarvester(play)).toEqual([]);
+  expectSound(play);
+});
 
-test("a machine whose name is no host name comes all the same, and goes without a trace", LONG, async () => {
+test("a machine whose name is no host name comes all the same, and goes without a trace", async () => {
   await using play = stage.open();
   const { actor, history, names } = play;
   // The longest that leaves room for the names made from it.

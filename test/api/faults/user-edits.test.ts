@@ -42,7 +42,7 @@ beforeAll(async () => {
   await clusterComes(actor);
   // What each edit is held against has to be whole, also the guest's own word on a busy machine.
   await play.rest(1_000);
-}, 120_000);
+});
 afterAll(() => play[Symbol.asyncDispose]());
 
 const own = { api: "M", type: harvesterClusters, at: cluster } as const;
@@ -93,7 +93,6 @@ const edits: Readonly<Record<string, Edit>> = {
 
 test.each(Object.entries(edits))(
   "what a user takes away is put right, and nothing else changes: %s",
-  { timeout: 60_000 },
   async (_what, edit) => {
     const { actor, names, history } = play;
     const before = play.ending().state;
@@ -125,7 +124,7 @@ test("a pool in use is not deleted, and the cluster with all its edits goes with
   await play.rest();
   expect(leftOnHarvester(play)).toEqual([]);
   expect(leftOfCluster(names, play.history.state, identity)).toEqual([]);
-}, 60_000);
+});
 
 /**
  * New objects have new uids, new tokens new texts, a changed spec another generation; and Harvester makes the Service of a load balancer otherwise than
