@@ -242,6 +242,15 @@ describe.skipIf("missing" in here)("a cluster that the Go provider made on a rea
     expect(record.requests.filter(({ method }) => method !== "GET")).toEqual([]);
   });
 
+  test("is told of when the server could not make its load balancer again", async () => {
+    const become = (loadBalancer: object) =>
+      client.mergePatch(lxcClusters, at("shop"), { spec: { loadBalancer } });
+    await become({ lxc: null, oci: {} });
+    const report = await commandHere(...choice);
+    await become({ lxc: {}, oci: null });
+    expect(report.stdout).toMatch(/^note .*capfn cannot make it again.*needs Incus 6\.11/m);
+  });
+
   test("goes back the same way, and comes again; then its machines can be deleted [checks 274, 275]", async () => {
     const deployment = { namespace: "capn-system", name: "capn-controller-manager" };
     const schema = z.looseObject({ spec: z.looseObject({ replicas: z.number() }) });

@@ -2,7 +2,8 @@ import { clusterNameLabel } from "#api/names.ts";
 import { listIfServed } from "#cli/backup/list-if-served.ts";
 import { machineFinding } from "#cli/takeover/incus/machines.ts";
 import type { Finding, Part, TakeoverWorld } from "#cli/takeover/report.ts";
-import { balancerName, hasInstance, isOwnBalancer, ovnPlace } from "#functions/incus/balancer.ts";
+import { whyNoOci } from "#functions/incus/balancer-provision/oci.ts";
+import { balancerName, hasInstance, isOci, isOwnBalancer, ovnPlace } from "#functions/incus/balancer.ts";
 import { identitySecretOf } from "#functions/incus/machine-scope.ts";
 import { isOwnOvnBalancer } from "#functions/incus/ovn-balancer.ts";
 import { seenAs } from "#functions/lifecycle/fresh-look.ts";
@@ -40,7 +41,12 @@ export async function surveyLxcClusters(world: World): Promise<Part> {
       ({ metadata }) => metadata.namespace === namespace && metadata.labels?.[clusterNameLabel] === cluster,
     );
     findings.push(
-      { about, ...((await ovnVerdict(world, own)) ?? clusterVerdict(own, found, its.length)) },
+      {
+        about,
+        ...((await ovnVerdict(world, own)) ??
+          (await ociVerdict(world, own, found)) ??
+          clusterVerdict(own, found, its.length)),
+      },
       ...its.map((machine) => machineFinding(machine, found)),
     );
   }
@@ -85,6 +91,28 @@ async function ovnVerdict(
   if (found === undefined) return { state: "note", message: `its ${which} is not there: capfn makes it` };
   if (isOwnOvnBalancer(found, { object: own, related: { cluster: undefined } })) return undefined;
   return { state: "blocks", message: `${which} is somebody else's` };
+}
+
+/** What follows for the cluster's load balancer from an OCI image on a server that cannot make one; undefined when it can, or there is none. */
+async function ociVerdict(
+  world: World,
+  own: Seen<LxcClusterBody>,
+  instances: Instances,
+): Promise<Omit<Finding, "about"> | undefined> {
+  const identity = identitySecretOf(own);
+  if (!isOci(own) || identity === undefined) return undefined;
+  const { signal } = new AbortController();
+  const lack = await fromServer(world, identity, (client) => whyNoOci(client.instances({ signal })));
+  if (lack === undefined) return undefined;
+  const name = balancerName(own);
+  const balancer = instances.get(name);
+  if (balancer === undefined)
+    return { state: "blocks", message: `capfn cannot make its load balancer: ${lack}` };
+  if (!isOwnBalancer(balancer, own, undefined)) return undefined;
+  return {
+    state: "note",
+    message: `if load balancer ${name} is deleted, capfn cannot make it again: ${lack}`,
+  };
 }
 
 async function instancesOf(client: InstancesClient): Promise<Instances> {

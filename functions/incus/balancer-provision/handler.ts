@@ -30,7 +30,9 @@ export async function provisionBalancer(view: BalancerView, deps: Deps): Promise
     case "taken":
       return taken(view);
     case "run": {
-      const identity = isOci(view.object) ? serverOf(view.object) : undefined;
+      // A start needs no extension: early releases of the Go provider made such instances on older servers.
+      const isToMake = view.related.balancer?.isNew !== false;
+      const identity = isToMake && isOci(view.object) ? serverOf(view.object) : undefined;
       const lack = identity && (await whyNoOci(await deps.instances(identity)));
       if (lack !== undefined) return failed(lxcClusterReasons.LoadBalancerProvisioningAborted, lack);
       await hold(view, deps);

@@ -90,6 +90,24 @@ test("a load balancer that the server cannot run is told of with what the server
   });
 });
 
+test("a stopped load balancer from an OCI image is started also on a server that could not make it", async () => {
+  const { object, ...rest } = viewOf({ spec: { loadBalancer: { oci: {} } }, balancer: { state: "Stopped" } });
+  const kind = { apiVersion: "infrastructure.cluster.x-k8s.io/v1alpha2", kind: "LXCCluster" };
+  const server = {
+    extensions: new Set(["instance_oci"]),
+    isClustered: false,
+    isIncus: true,
+    certificate: "",
+  };
+  const { instances, asked } = instancesThat({
+    server: () => Promise.resolve(server),
+    start: () => Promise.resolve(),
+  });
+  const deps = fakeDeps({ instances, management: [{ ...kind, metadata: object.meta, spec: object.spec }] });
+  await provisionBalancer({ ...rest, object }, deps);
+  expect(asked).toEqual([expect.stringMatching(/^start demo-/)]);
+});
+
 test("nothing is made for a cluster without owner, or with a load balancer of somebody else [checks 221, 235]", () => {
   expect(stepFor({ isOwned: false })).toEqual({ kind: "none" });
   const spec = {
