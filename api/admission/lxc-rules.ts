@@ -7,6 +7,9 @@ const isDevice = "matches('^[^,=]+(,[^,=]+=[^,]*)+$')";
 /** Kinds of load balancer whose address nobody finds out. */
 const addressed = ["ovn", "kubeVIP", "external"];
 
+/** Kinds of load balancer that run in an instance of their own. */
+const inInstance = ["lxc", "oci"];
+
 /** The load balancer's own instance is named after the cluster, with nine more characters; an instance's name has 63 at most. */
 const LONGEST_NAME = 63 - "-00000-lb".length;
 
@@ -44,11 +47,20 @@ export const lxcRules: readonly AdmissionRule[] = [
     mend: "create a new cluster",
   },
   {
+    name: "instanceKept",
+    kinds: ["LXCCluster"],
+    field: "loadBalancer",
+    judges: "change",
+    holds: `!${mayHaveBalancer} || !(${inInstance.map((kind) => `${isGiven(`old.loadBalancer.${kind}`)} && !${isGiven(`spec.loadBalancer.${kind}`)}`).join(" || ")})`,
+    problem: "runs in an instance, and cannot change its kind once that exists",
+    mend: "keep the kind, or create a new cluster",
+  },
+  {
     name: "balancerName",
     kinds: ["LXCCluster"],
     field: "",
     judges: "name",
-    holds: `(size(value) <= ${LONGEST_NAME} && !value.contains('.')) || !(${["lxc", "oci"].map((kind) => isGiven(`spec.loadBalancer.${kind}`)).join(" || ")})`,
+    holds: `(size(value) <= ${LONGEST_NAME} && !value.contains('.')) || !(${inInstance.map((kind) => isGiven(`spec.loadBalancer.${kind}`)).join(" || ")})`,
     problem: "cannot be part of the name of the load balancer's instance",
     mend: `take one of at most ${LONGEST_NAME} characters, without a dot`,
   },

@@ -102,6 +102,23 @@ it("a load balancer of OVN may change its network and address only until it exis
     expect(messageOf(await tried(change))).toContain("cannot be changed once it exists");
 });
 
+it.each([
+  ["lxc", "oci"],
+  ["oci", "lxc"],
+  ["lxc", "external"],
+])("a load balancer %s may become %s only while it has no instance", async (from, to) => {
+  const name = `${from}-to-${to}`;
+  const spec = { loadBalancer: { [from]: {} }, controlPlaneEndpoint: { host: "192.0.2.1", port: 6443 } };
+  expect((await created("LXCCluster", name, spec, "")).status).toBe(201);
+  const tried = (loadBalancer: object) =>
+    patched("LXCCluster", name, { spec: { loadBalancer } }, "?dryRun=All");
+  const other = { [from]: null, [to]: {} };
+  expect((await tried(other)).status).toBe(200);
+  await patched("LXCCluster", name, { metadata: { finalizers: [lxcClusterFinalizer] } });
+  expect(messageOf(await tried(other))).toContain("cannot change its kind");
+  expect((await tried({ [from]: { disableHealthzCheck: true } })).status).toBe(200);
+});
+
 describe.each([
   ["LXCMachineTemplate", { instanceType: "container" }, { flavor: "c4-m8" }],
   ["LXCClusterTemplate", { loadBalancer: { lxc: {} } }, { unprivileged: true }],

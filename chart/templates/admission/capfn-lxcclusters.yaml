@@ -38,11 +38,13 @@ spec:
       expression: "variables.before.map(old, [variables.now].map(spec, (old.?secretRef.?name.orValue('') == '' || old.?secretRef.?name.orValue('') == spec.?secretRef.?name.orValue('') || !('lxccluster.infrastructure.cluster.x-k8s.io' in oldObject.?metadata.?finalizers.orValue([]))) ? '' : 'spec.secretRef ' + 'leads to the server that has the cluster\\'s instances, and cannot be changed; put the new identity into the same Secret')[0])"
     - name: ovnKept
       expression: "variables.before.map(old, [variables.now].map(spec, (old.?loadBalancer.?ovn.?networkName.orValue('') == '' || !('lxccluster.infrastructure.cluster.x-k8s.io' in oldObject.?metadata.?finalizers.orValue([]) && !oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'LoadBalancerAvailable' && c.status == 'False')) || (old.?loadBalancer.?ovn.?networkName.orValue('') == spec.?loadBalancer.?ovn.?networkName.orValue('') && old.?controlPlaneEndpoint.?host.orValue('') == spec.?controlPlaneEndpoint.?host.orValue(''))) ? '' : 'spec.loadBalancer.ovn ' + 'and controlPlaneEndpoint.host say where the load balancer is, and cannot be changed once it exists; create a new cluster')[0])"
+    - name: instanceKept
+      expression: "variables.before.map(old, [variables.now].map(spec, (!('lxccluster.infrastructure.cluster.x-k8s.io' in oldObject.?metadata.?finalizers.orValue([]) && !oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'LoadBalancerAvailable' && c.status == 'False')) || !(old.?loadBalancer.?lxc.hasValue() && !spec.?loadBalancer.?lxc.hasValue() || old.?loadBalancer.?oci.hasValue() && !spec.?loadBalancer.?oci.hasValue())) ? '' : 'spec.loadBalancer ' + 'runs in an instance, and cannot change its kind once that exists; keep the kind, or create a new cluster')[0])"
     - name: balancerName
       expression: "variables.specs.map(spec, ([object.metadata.?name.orValue('')].all(value, (size(value) <= 54 && !value.contains('.')) || !(spec.?loadBalancer.?lxc.hasValue() || spec.?loadBalancer.?oci.hasValue()))) ? '' : 'metadata.name \"' + object.metadata.?name.orValue('') + '\" cannot be part of the name of the load balancer\\'s instance; take one of at most 54 characters, without a dot')"
     - name: refused
       expression: |-
-        [variables.endpointHost, variables.identityKept, variables.ovnKept, variables.balancerName]
+        [variables.endpointHost, variables.identityKept, variables.ovnKept, variables.instanceKept, variables.balancerName]
           .filter(found, size(found) > 0 && found[0] != '' && (size(found) == 1 || found[0] != found[1]))
           .map(found, found[0])
     - name: message
