@@ -25,7 +25,7 @@ const elsewhere: readonly RegExp[] = [
   // npm run e2e -- cluster --only readme: a registry is missing, so the image is brought to the node under that name.
   /^docker (build|push) /,
   // test/api/installed.test.ts
-  /^npm install --global git\+/,
+  /^npm (pack git\+|install --global \.\/capfn-)/,
   /^kubectl capfn --help$/,
   // test/api/clusterctl.test.ts
   /^clusterctl /,

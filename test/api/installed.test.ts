@@ -101,8 +101,8 @@ async function emptyFolder(name: string): Promise<string> {
 test("capfn runs from the file that npm pack makes", { timeout: 400_000 }, async () => {
   const place = await emptyFolder("from-file");
   await npm(clone, ["pack", "--ignore-scripts=false", "--pack-destination", place]);
-  await npm(place, ["install", `./capfn-${version}.tgz`]);
-  await isCapfn(join(place, "node_modules", ".bin"), dirname(process.execPath));
+  await npm(place, ["install", "--global", "--prefix", place, `./capfn-${version}.tgz`]);
+  await isCapfn(join(place, "bin"), dirname(process.execPath));
 });
 
 test("capfn runs from a git URL", { timeout: 400_000 }, async () => {

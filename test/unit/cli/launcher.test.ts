@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { repository } from "#test/support/documentation.ts";
+import manifest from "../../../package.json" with { type: "json" };
 
 const run = promisify(execFile);
 const OWN = `node_modules/node-${process.platform}-${process.arch}/bin/node`;
@@ -40,4 +41,11 @@ test("one that is too old hands over to that of the package, which says how it e
 test("without another Node it says which is needed", async () => {
   const needed = `error: capfn needs Node 999.1 or newer, and this is Node ${process.versions.node}\n`;
   await expect(launched(">=999.1", program)).rejects.toMatchObject({ code: 1, stderr: needed });
+});
+
+test("a global install from git, for which npm fetches no tools, names the commands that work", async () => {
+  const env = { PATH: "/usr/bin:/bin", npm_package_resolved: repository };
+  await expect(run("sh", ["-c", manifest.scripts.prepare], { cwd: repository, env })).rejects.toMatchObject({
+    stderr: expect.stringContaining("npm pack <git URL> && npm install --global"),
+  });
 });
