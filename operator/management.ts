@@ -32,6 +32,7 @@ export const managementConfig: ManagementSource = async (choice, clock, environm
     inCluster ??
     loadKubeconfig(MANAGEMENT, {
       clock,
+      environment,
       path: pathOf(choice, environment),
       context: choice.context,
       unattended: choice.unattended,
@@ -58,7 +59,7 @@ export async function managementClient(
 /** Who asks, as the kubeconfig calls them, for what is left behind in writing. */
 export async function personOf(choice: ManagementChoice, environment: Environment): Promise<string> {
   const path = pathOf(choice, environment);
-  return (await kubeconfigContext({ path, context: choice.context })).user;
+  return (await kubeconfigContext({ path, context: choice.context, environment })).user;
 }
 
 /** Where an object is looked for that is named without a namespace: as for kubectl, in that of the kubeconfig's context, else in `default`. */
@@ -70,6 +71,8 @@ export async function currentNamespace(
   if (!named && inClusterConfig(MANAGEMENT, { clock, environment }) !== undefined) return "default";
   const path = pathOf(choice, environment);
   // A kubeconfig that cannot be read is told of when it is used.
-  const chosen = await kubeconfigContext({ path, context: choice.context }).catch(() => undefined);
+  const chosen = await kubeconfigContext({ path, context: choice.context, environment }).catch(
+    () => undefined,
+  );
   return chosen?.namespace ?? "default";
 }

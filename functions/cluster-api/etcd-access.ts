@@ -10,7 +10,7 @@ import { callByGrpc } from "#platform/etcd/grpc.ts";
 import type { ObjectRef, Seen } from "#platform/kube/view.ts";
 import { secrets } from "#platform/kube/resources.ts";
 import { AuthorityError, issueClientCertificate } from "#platform/x509/client-certificate.ts";
-import { decodeText } from "#platform/text.ts";
+import { decodeText, plainPem } from "#platform/text.ts";
 
 const pairSchema = z.object({ data: z.object({ "tls.crt": z.base64(), "tls.key": z.base64() }) });
 
@@ -134,7 +134,7 @@ async function etcdCredentials(
   const pair = pairSchema.safeParse(secret).data?.data;
   if (pair === undefined) return `Secret ${name} must hold tls.crt and tls.key`;
   const [certPem, keyPem] = [pair["tls.crt"], pair["tls.key"]].map((text) =>
-    decodeText(Buffer.from(text, "base64")),
+    plainPem(decodeText(Buffer.from(text, "base64"))),
   );
   if (certPem === undefined || keyPem === undefined) return `Secret ${name} must hold tls.crt and tls.key`;
   try {

@@ -3,6 +3,7 @@ import * as z from "zod";
 import type { Deps } from "#functions/contract/deps.ts";
 import type { KubeObject, ObjectName } from "#platform/kube/resource.ts";
 import { secrets } from "#platform/kube/resources.ts";
+import { decodeText } from "#platform/text.ts";
 import {
   CLOCK_SKEW_MS,
   factsOf,
@@ -20,7 +21,7 @@ const dataSchema = z.looseObject({ data: z.record(z.string(), z.string()).defaul
 /** A text value of a Secret; undefined when it has none. */
 export function valueOf(secret: KubeObject, key: string): string | undefined {
   const encoded = dataSchema.parse(secret).data[key];
-  return encoded === undefined ? undefined : Buffer.from(encoded, "base64").toString("utf8");
+  return encoded === undefined ? undefined : decodeText(Buffer.from(encoded, "base64"));
 }
 
 /** Why a certificate is not reissued by us, for people. */

@@ -5,7 +5,7 @@ import { secrets } from "#platform/kube/resources.ts";
 import { SshError } from "#platform/ssh/errors.ts";
 import { parseHostKeys } from "#platform/ssh/host-keys.ts";
 import { openSsh, type SshSession } from "#platform/ssh/session.ts";
-import { decodeText } from "#platform/text.ts";
+import { decodeText, keysOf, plainPem, wrongCase } from "#platform/text.ts";
 
 /** Name of the Secret, in the Cluster's namespace, with which its machines are reached over SSH (type `kubernetes.io/ssh-auth`). */
 export function sshSecretName(clusterName: string): string {
@@ -16,7 +16,7 @@ const text = z.base64().transform((data) => decodeText(Buffer.from(data, "base64
 
 const secretSchema = z.object({
   data: z.object({
-    "ssh-privatekey": text.pipe(z.string().regex(/PRIVATE KEY/)),
+    "ssh-privatekey": text.transform(plainPem).pipe(z.string().regex(/PRIVATE KEY/)),
     username: text.pipe(
       z
         .string()
@@ -72,6 +72,8 @@ export async function nodeAccess(
   const name = sshSecretName(cluster.name);
   const secret = await deps.management.get(secrets, { namespace: cluster.namespace, name });
   if (secret === undefined) return undefined;
+  const wrong = wrongCase(keysOf(secret["data"]), keysOf(mends));
+  if (wrong !== undefined) return `Secret ${name}: ${wrong}`;
   const read = secretSchema.safeParse(secret);
   if (!read.success) {
     const field = read.error.issues.map(({ path }) => String(path[1] ?? "")).find((path) => path in mends);

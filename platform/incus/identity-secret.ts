@@ -1,5 +1,6 @@
 import * as z from "zod";
 import type { KubeObject } from "#platform/kube/resource.ts";
+import { decodeText, plainPem, wrongCase } from "#platform/text.ts";
 import { readCertificate } from "#platform/x509/certificate.ts";
 
 /** Keys of the Secret: those of Cluster API's provider for LXD and Incus, and two of ours while a successor is being introduced. */
@@ -33,6 +34,8 @@ export class IdentityUnfit extends Error {
   override readonly name = "IdentityUnfit";
 }
 
+const UNVERIFIED = "insecure-skip-verify";
+
 const dataSchema = z.looseObject({ data: z.record(z.string(), z.string()).default({}) });
 
 /**
@@ -44,13 +47,13 @@ export function readIncusServer(secret: KubeObject, connection: string): IncusSe
   const { namespace = "", name } = secret.metadata;
   const { data } = dataSchema.parse(secret);
   const read = (key: string): string | undefined => {
-    const text = Buffer.from(data[key] ?? "", "base64")
-      .toString("utf8")
-      .trim();
+    const text = plainPem(decodeText(Buffer.from(data[key] ?? "", "base64"))).trim();
     return text === "" ? undefined : text;
   };
   const unfit = (what: string) => new IdentityUnfit(`Secret ${namespace}/${name}, ${what}`);
-  const url = read("server");
+  const key = wrongCase(Object.keys(data), [...Object.values(identityKeys), UNVERIFIED]);
+  if (key !== undefined) throw unfit(`a key: ${key}`);
+  const url = read("server")?.replace(/^\w+:/, (scheme) => scheme.toLowerCase());
   if (url === undefined || !URL.canParse(url) || !["https:", "unix:"].includes(new URL(url).protocol))
     throw unfit('key "server": is neither https://<host>:<port> nor unix://<path>; correct it');
   const server = { connection, url, project: read("project") ?? "default" };
@@ -59,7 +62,9 @@ export function readIncusServer(secret: KubeObject, connection: string): IncusSe
   const [certPem, keyPem] = [read("client-crt"), read("client-key")];
   if (certPem === undefined || keyPem === undefined || readCertificate(certPem) === undefined)
     throw unfit('keys "client-crt" and "client-key": are not a certificate and its key (PEM); store both');
-  const isUnverified = read("insecure-skip-verify") === "true";
+  const value = wrongCase([read(UNVERIFIED) ?? ""], ["true"]);
+  if (value !== undefined) throw unfit(`key "${UNVERIFIED}": ${value}`);
+  const isUnverified = read(UNVERIFIED) === "true";
   const serverCertPem = read("server-crt");
   if (serverCertPem !== undefined && !isUnverified && readCertificate(serverCertPem) === undefined)
     throw unfit('key "server-crt": is no certificate (PEM); store the one the server shows, or none');

@@ -1,5 +1,4 @@
 import type { RequestOptions } from "node:https";
-import { dirname } from "node:path";
 
 import type { KubeConfig } from "@kubernetes/client-node";
 
@@ -12,12 +11,15 @@ import {
   selfContainedKubeconfig,
 } from "#platform/kube/self-contained-kubeconfig.ts";
 import type { Clock } from "#platform/process/clock.ts";
-import { readText, readTextIfAny } from "#platform/text.ts";
+import type { Environment } from "#platform/process/environment.ts";
+import { decodeText, plainPem, readText } from "#platform/text.ts";
 
 export interface KubeconfigFileOptions {
   readonly clock: Clock;
   /** `KUBECONFIG` or `~/.kube/config` when not given. */
   readonly path?: string | undefined;
+  /** Where `KUBECONFIG` and `HOME` are read; that of the process when not given. */
+  readonly environment?: Environment | undefined;
   /** The current context when not given. */
   readonly context?: string | undefined;
   /** Nobody is there to log in: an exec plug-in is asked when the first request is sent, and ended when it does not answer. */
@@ -38,9 +40,6 @@ interface Credentials {
 
 /** Exec plug-ins cache their token until it expires; this only spares the asking. */
 const ASK_EVERY_MS = 30_000;
-
-/** What @kubernetes/client-node calls the context it makes up where it finds no file. */
-const MADE_UP_CONTEXT = "loaded-context";
 
 /**
  * A person's kubeconfig, with exec plug-ins and OIDC. One that needs none of these and names no further file is read here; others load
@@ -97,9 +96,10 @@ export async function loadKubeconfig(
 export async function kubeconfigContext({
   path,
   context,
+  environment,
 }: Omit<KubeconfigFileOptions, "clock">): Promise<ContextChoice> {
   if (path !== undefined) return contextIn(await readText(path), context);
-  const loaded = await load({ context });
+  const loaded = await load({ context, environment });
   const namespace = loaded.getContextObject(loaded.getCurrentContext())?.namespace;
   return {
     user: loaded.getCurrentUser()?.name ?? "unknown",
@@ -144,57 +144,11 @@ async function sourceOf(options: KubeconfigFileOptions): Promise<Source> {
 
 async function load(options: Omit<KubeconfigFileOptions, "clock">): Promise<KubeConfig> {
   const { KubeConfig } = await import("@kubernetes/client-node");
+  const { mergedKubeconfig } = await import("#platform/kube/kubeconfig-merge.ts");
   const config = new KubeConfig();
-  const { path, context } = options;
-  const text = path === undefined ? undefined : await readTextIfAny(path);
-  try {
-    if (path === undefined) config.loadFromDefault();
-    else {
-      config.loadFromString(text ?? "");
-      config.makePathsAbsolute(dirname(path));
-    }
-  } catch {
-    throw new KubeconfigError(
-      `kubeconfig ${path ?? "of KUBECONFIG or ~/.kube/config"} cannot be read${mistakeIn(text)}; check that it exists and is valid (kubectl config view)`,
-    );
-  }
-  if (path === undefined && config.getCurrentContext() === MADE_UP_CONTEXT) {
-    throw new KubeconfigError(
-      "there is no kubeconfig: KUBECONFIG is not set and ~/.kube/config does not exist; name a file with --kubeconfig",
-    );
-  }
-  if (context !== undefined) config.setCurrentContext(context);
-  checkContext(config, path ?? "the kubeconfig");
+  // As for kubectl, an entry that is not complete matters only when it is used.
+  config.loadFromString(JSON.stringify(await mergedKubeconfig(options)), { onInvalidEntry: "filter" });
   return config;
-}
-
-/** With the line, where one can be named. */
-function mistakeIn(text: string | undefined): string {
-  try {
-    if (text !== undefined) contextIn(text);
-    return "";
-  } catch (error) {
-    return error instanceof KubeconfigError ? ` (${error.message})` : "";
-  }
-}
-
-function checkContext(config: KubeConfig, file: string): void {
-  const known = config.getContexts().map(({ name }) => `"${name}"`);
-  if (known.length === 0) {
-    throw new KubeconfigError(
-      `${file} has no contexts, so it is no kubeconfig; name another file with --kubeconfig`,
-    );
-  }
-  // Its type says text, but a file need not have one.
-  const current: string | undefined = config.getCurrentContext();
-  if (current === undefined || current === "") {
-    throw new KubeconfigError(
-      `kubeconfig has no current-context; choose one with --context: ${known.join(", ")}`,
-    );
-  }
-  if (config.getContextObject(current) === null) {
-    throw new KubeconfigError(`kubeconfig has no context "${current}"; choose one of: ${known.join(", ")}`);
-  }
 }
 
 async function ask({ config, plugin }: Source): Promise<Credentials> {
@@ -226,5 +180,5 @@ function bearerToken(headers: RequestOptions["headers"]): string | undefined {
 }
 
 function pemText(value: unknown): string {
-  return typeof value === "string" ? value : Buffer.isBuffer(value) ? value.toString("utf8") : "";
+  return typeof value === "string" ? value : Buffer.isBuffer(value) ? plainPem(decodeText(value)) : "";
 }

@@ -5,6 +5,7 @@ import * as z from "zod";
 
 import type { ConnectionConfig } from "#platform/kube/connection-config.ts";
 import { readProxyUrl } from "#platform/kube/proxy.ts";
+import { withPlainSpaces, wrongCase } from "#platform/text.ts";
 
 /** What is wrong with a kubeconfig: the field and the mend, never any of its content. */
 export class KubeconfigError extends Error {
@@ -102,7 +103,7 @@ export function contextIn(kubeconfig: string, chosen?: string): ContextChoice {
 }
 
 function readYaml(kubeconfig: string): z.infer<typeof kubeconfigSchema> {
-  const parsed = kubeconfigSchema.safeParse(toJavaScript(kubeconfig));
+  const parsed = kubeconfigSchema.safeParse(kubeconfigDocument(kubeconfig));
   if (parsed.success) return parsed.data;
   const at = parsed.error.issues[0]?.path.join(".") ?? "";
   throw new KubeconfigError(
@@ -112,7 +113,18 @@ function readYaml(kubeconfig: string): z.infer<typeof kubeconfigSchema> {
   );
 }
 
-/** Undefined when the text does not hold one document. The pod of a function reads one before its first step: this parser starts in half the time. */
+/**
+ * What the YAML of a kubeconfig holds; undefined when that is not one document.
+ *
+ * @throws KubeconfigError
+ */
+export function kubeconfigDocument(kubeconfig: string): unknown {
+  const document = toJavaScript(withPlainSpaces(kubeconfig));
+  refuseWrongCase(document, "", new Set());
+  return document;
+}
+
+/** The pod of a function reads a kubeconfig before its first step: this parser starts in half the time. */
 function toJavaScript(text: string): unknown {
   try {
     return load(text);
@@ -120,7 +132,37 @@ function toJavaScript(text: string): unknown {
     if (!(error instanceof YAMLException)) throw error;
     if (error.mark === undefined) return undefined;
     // Not what it says: that quotes the source, and the source holds credentials.
-    throw new KubeconfigError(`kubeconfig is not YAML: fix line ${error.mark.line + 1}`);
+    const { line } = error.mark;
+    const tabbed = text
+      .split("\n")
+      .findIndex((each, at) => Math.abs(at - line) <= 1 && /^ *\t\s*\S/.test(each));
+    const cause = tabbed < 0 ? line + 1 : `${tabbed + 1}, which is indented with a tab`;
+    throw new KubeconfigError(`kubeconfig is not YAML: fix line ${cause}`);
+  }
+}
+
+/** The keys that count, by the key that they stand under. */
+const knownKeys = new Map([
+  ["", Object.keys(kubeconfigSchema.shape)],
+  ["contexts", ["name", "context"]],
+  ["context", ["cluster", "user", "namespace"]],
+  ["clusters", ["name", "cluster"]],
+  ["cluster", Object.keys(clusterSchema.shape)],
+  ["users", ["name", "user"]],
+  ["user", [...Object.keys(userSchema.shape), ...Object.keys(refusedUserFields)]],
+]);
+
+/** `seen` keeps aliases from multiplying the work. */
+function refuseWrongCase(value: unknown, under: string, seen: Set<unknown>): void {
+  const known = knownKeys.get(under) ?? [];
+  for (const entry of [value].flat()) {
+    if (typeof entry !== "object" || entry === null || seen.has(entry)) continue;
+    seen.add(entry);
+    const wrong = wrongCase(Object.keys(entry), known);
+    if (wrong !== undefined)
+      throw new KubeconfigError(`kubeconfig ${under === "" ? "key" : under}: ${wrong}`);
+    for (const [key, below] of Object.entries(entry))
+      if (known.includes(key) && knownKeys.has(key) && under !== "context") refuseWrongCase(below, key, seen);
   }
 }
 

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { KubeObject } from "#platform/kube/resource.ts";
-import { decodeText } from "#platform/text.ts";
+import { decodeText, keysOf, plainPem, wrongCase } from "#platform/text.ts";
 
 /** How to sign requests to a store, and whom to trust there. */
 export interface BucketCredentials {
@@ -20,7 +20,10 @@ const secretSchema = z.object({
       AWS_ACCESS_KEY_ID: filled,
       AWS_SECRET_ACCESS_KEY: filled,
       AWS_SESSION_TOKEN: filled.optional(),
-      AWS_CERT: text.refine((value) => /^-----BEGIN CERTIFICATE-----/m.test(value)).optional(),
+      AWS_CERT: text
+        .transform(plainPem)
+        .refine((value) => /^-----BEGIN CERTIFICATE-----/m.test(value))
+        .optional(),
     },
     "is missing",
   ),
@@ -31,6 +34,8 @@ const secretSchema = z.object({
  * `AWS_SECRET_ACCESS_KEY`, and if need be `AWS_SESSION_TOKEN` and `AWS_CERT`. As text, for people, which keys are wrong; never their values.
  */
 export function readBucketCredentials(secret: KubeObject): BucketCredentials | string {
+  const wrong = wrongCase(keysOf(secret["data"]), keysOf(secretSchema.shape.data.shape));
+  if (wrong !== undefined) return `Secret ${secret.metadata.name}: ${wrong}`;
   const parsed = secretSchema.safeParse(secret);
   if (!parsed.success) {
     const keys = parsed.error.issues.map(({ path }) => String(path[1] ?? "data"));

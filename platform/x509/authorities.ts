@@ -1,5 +1,5 @@
 import { readCertificates } from "#platform/x509/certificate.ts";
-import { readTextIfAny } from "#platform/text.ts";
+import { plainPem, readTextIfAny } from "#platform/text.ts";
 
 /**
  * The certificate authorities in a PEM file that a person wrote. Without any, Node would trust those of the machine, and nobody would know.
@@ -7,9 +7,10 @@ import { readTextIfAny } from "#platform/text.ts";
  * @throws Error that names the file when it cannot be read or holds no certificate.
  */
 export async function authoritiesIn(path: string): Promise<string> {
-  const pem = await readTextIfAny(path);
-  if (pem === undefined)
+  const text = await readTextIfAny(path);
+  if (text === undefined)
     throw new Error(`${path}: does not exist or cannot be read; put the certificate authority there`);
+  const pem = plainPem(text);
   if (readCertificates(pem).length === 0)
     throw new Error(`${path}: holds no certificate; put the certificate authority there, as PEM`);
   return pem;

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { infrastructureGroup, machineFinalizer } from "#api/names.ts";
 import type { Definition } from "#cli/contract-check/definitions.ts";
+import { keysOf, withPlainSpaces, wrongCase } from "#platform/text.ts";
 import { yamlDocuments } from "#platform/yaml.ts";
 
 const manifestSchema = z.object({
@@ -24,15 +25,22 @@ export interface ExerciseManifests {
  * @throws Error that names what is missing
  */
 export function readManifests(text: string, definitions: readonly Definition[]): ExerciseManifests {
-  const documents = yamlDocuments("--from: the file", text);
+  const documents = yamlDocuments("--from: the file", withPlainSpaces(text));
+  for (const document of documents) {
+    const wrong = wrongCase(keysOf(document), keysOf(manifestSchema.shape));
+    if (wrong !== undefined) throw new Error(`--from: ${wrong}`);
+  }
   const read = documents.flatMap((document) => manifestSchema.safeParse(document).data ?? []);
   const ofRole = (role: Definition["role"], example: string): Manifest => {
     const kinds = definitions.filter((each) => each.role === role).map(({ kind }) => kind);
     const found = read.find(({ kind }) => kinds.includes(kind));
     if (found !== undefined) return found;
-    throw new Error(
-      `--from: there is no ${kinds.join(" or ") || example} with a spec in the file; add one with the least it takes`,
-    );
+    const fix =
+      wrongCase(
+        read.map(({ kind }) => kind),
+        kinds,
+      ) ?? "add one with the least it takes";
+    throw new Error(`--from: there is no ${kinds.join(" or ") || example} with a spec in the file; ${fix}`);
   };
   return { cluster: ofRole("cluster", "<Infra>Cluster"), machine: ofRole("machine", "<Infra>Machine") };
 }

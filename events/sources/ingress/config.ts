@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { remediationSteps } from "#api/remediation.ts";
 import { fieldName } from "#events/sources/ingress/field-name.ts";
-import { readTextIfAny } from "#platform/text.ts";
+import { readTextIfAny, withPlainSpaces } from "#platform/text.ts";
 import { yamlDocument } from "#platform/yaml.ts";
 
 /** Paths a sender may be allowed to use. */
@@ -107,8 +107,13 @@ export async function readIngressConfig(path: string): Promise<IngressConfig> {
 
 /** The same from text; `path` is for the error. */
 export function parseIngressConfig(path: string, text: string): IngressConfig {
-  const parsed = ingressConfigSchema.safeParse(yamlDocument(`--ingress-config ${path}`, text));
+  const parsed = ingressConfigSchema.safeParse(
+    yamlDocument(`--ingress-config ${path}`, withPlainSpaces(text)),
+  );
   if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map((issue) => `${fieldName(issue.path)}: ${issue.message}`);
+  const problems = parsed.error.issues.map(({ path: field, message, code }) => {
+    const isWord = code === "unrecognized_keys" || code === "invalid_value";
+    return `${fieldName(field)}: ${message}${isWord ? " (letter case counts)" : ""}`;
+  });
   throw new Error(`--ingress-config ${path}: ${problems.join("; ")}`);
 }

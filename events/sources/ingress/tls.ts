@@ -2,7 +2,7 @@ import { stat } from "node:fs/promises";
 import type { SecureContextOptions } from "node:tls";
 import type { IngressConfig } from "#events/sources/ingress/config.ts";
 import type { Clock } from "#platform/process/clock.ts";
-import { readText } from "#platform/text.ts";
+import { plainPem, readText } from "#platform/text.ts";
 import { authoritiesIn } from "#platform/x509/authorities.ts";
 
 /** Certificate and key as a server uses them, read anew when the files change. */
@@ -54,7 +54,7 @@ async function read({
   keyFile,
   clientCaFile,
 }: NonNullable<IngressConfig["tls"]>): Promise<SecureContextOptions> {
-  const [cert, key] = await Promise.all([readText(certificateFile), readText(keyFile)]);
+  const [cert, key] = [plainPem(await readText(certificateFile)), plainPem(await readText(keyFile))];
   return clientCaFile === undefined ? { cert, key } : { cert, key, ca: await authoritiesIn(clientCaFile) };
 }
 

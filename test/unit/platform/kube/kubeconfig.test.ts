@@ -208,7 +208,7 @@ describe("a kubeconfig file", () => {
     const path = join(folder, "tabbed");
     await writeFile(path, valid.replace("contexts:", "\tcontexts:"));
     await expect(loadKubeconfig("c", { path, clock: manualClock() })).rejects.toThrow(
-      /tabbed cannot be read \(kubeconfig is not YAML: fix line \d+\)/,
+      /tabbed cannot be read \(kubeconfig is not YAML: fix line \d+, which is indented with a tab\)/,
     );
   });
 
