@@ -80,7 +80,7 @@ const harvesterMachine: CustomResource = {
       name: "State",
       type: "string",
       jsonPath: '.status.conditions[?(@.type=="VMProvisioningReady")].reason',
-      description: "How far the VM is",
+      description: "How far the VM's first start got; it stays when the VM stops or is gone",
       priority: 1,
     },
     // Last, because it is a sentence.

@@ -1537,7 +1537,7 @@ spec:
         - name: State
           type: string
           jsonPath: .status.conditions[?(@.type=="VMProvisioningReady")].reason
-          description: How far the VM is
+          description: How far the VM's first start got; it stays when the VM stops or is gone
           priority: 1
         - name: Why
           type: string
@@ -2392,7 +2392,7 @@ spec:
         - name: State
           type: string
           jsonPath: .status.conditions[?(@.type=="VMProvisioningReady")].reason
-          description: How far the VM is
+          description: How far the VM's first start got; it stays when the VM stops or is gone
           priority: 1
         - name: Why
           type: string
