@@ -30,6 +30,12 @@ interface Surroundings {
 
 const infrastructure = [harvesterClusters, harvesterMachines, lxcClusters, lxcMachines];
 
+/** The resource types without which a hub for these hypervisors can do nothing. */
+export function neededTypes(on: readonly Hypervisor[]): ResourceType[] {
+  const isOn = ({ plural }: ResourceType): boolean => on.some((each) => each === hypervisorOf(plural));
+  return [clusters, machines, ...infrastructure.filter(isOn)];
+}
+
 /** Logs what the management cluster lacks when the hub is not ready after a while: it waits for it, and would say nothing. */
 export async function tellWhatIsMissing(
   { operator, management }: Pick<RunningOperator, "operator" | "management">,
@@ -39,9 +45,8 @@ export async function tellWhatIsMissing(
   try {
     await sleep(clock, READY_AFTER_MS, ending);
     if (operator.ready()) return;
-    const isOn = ({ plural }: ResourceType): boolean => on.some((each) => each === hypervisorOf(plural));
-    const needed = [clusters, machines, ...infrastructure.filter(isOn)];
-    for (const type of await notServed(management, needed)) log.warn({ missing: type.plural }, lacks(type));
+    for (const type of await notServed(management, neededTypes(on)))
+      log.warn({ missing: type.plural }, lacks(type));
   } catch {
     // The hub ends, or the cluster does not answer, which is told elsewhere.
   }

@@ -1,3 +1,4 @@
+import { isatty } from "node:tty";
 import { systemClock, type Clock } from "#platform/process/clock.ts";
 import { containStrays, type Contain } from "#platform/process/stray-rejections.ts";
 import { processEnvironment, type Environment } from "#platform/process/environment.ts";
@@ -16,6 +17,8 @@ export interface Terminal {
   say(line: string): void;
   /** Whether a person watches, so that lines may be redrawn and coloured. */
   readonly interactive: boolean;
+  /** Whether a person started it: standard input or output is a terminal. */
+  readonly attended: boolean;
   /**
    * Keeps the process alive until the returned function is called: timers of the clock do not, so that a command that waits would otherwise
    * end in the middle.
@@ -35,6 +38,7 @@ export function processTerminal(): Terminal {
     print: (line) => void process.stdout.write(`${line}\n`),
     say: (line) => void process.stderr.write(`${line}\n`),
     interactive: process.stderr.isTTY,
+    attended: isatty(0) || isatty(1),
     stayAwake: () => {
       const awake = setInterval(() => undefined, LONG_MS);
       return () => clearInterval(awake);

@@ -56,6 +56,9 @@ export async function run(flags: RunFlags, terminal: Terminal): Promise<void> {
   const log = createLog(flags.logLevel, clock);
   const called = await servedElsewhere(flags, clock);
   const management = await managementConfig({ ...flags, unattended: true }, clock, environment);
+  // In a pod the hub waits: its resource types may be installed a moment after it.
+  if (terminal.attended && environment.get("KUBERNETES_SERVICE_HOST") === undefined)
+    await (await import("#cli/actions/run-check.ts")).refuseWithoutTypes(management, flags.on, terminal);
   let running: RunningOperator | undefined;
   let leadership: Leading | undefined;
   const mayAct = () => leadership?.mayAct() ?? true;

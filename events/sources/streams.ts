@@ -6,6 +6,7 @@ import { runStream, type Deliver, type StreamHealth } from "#events/sources/stre
 import { listedThings } from "#platform/cluster-api/connection-state.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import { isKubeError } from "#platform/kube/errors.ts";
+import type { ResourceType } from "#platform/kube/resource.ts";
 import { MANAGEMENT, type Connection, type ResourceView } from "#platform/kube/view.ts";
 import type { Clock } from "#platform/process/clock.ts";
 
@@ -24,6 +25,8 @@ interface Wanted {
   heardAt: number | undefined;
   /** Nobody waits for its first list: its kind is not installed and need not be, or another API server than the management cluster's refuses it. */
   excused: boolean;
+  /** Its API server has said that it has no such resource type. */
+  isNotServed?: boolean;
 }
 
 export interface StreamsOptions {
@@ -128,6 +131,12 @@ export class Streams implements DemandListener {
     }));
   }
 
+  /** Resource types that are waited for, and that the management cluster does not have. */
+  lacking(): ResourceType[] {
+    const waiting = [...this.#wanted.values()].filter((each) => each.isNotServed === true && !each.excused);
+    return [...new Set(waiting.map(({ view }) => view.type))];
+  }
+
   stop(): void {
     for (const wanted of this.#wanted.values()) {
       wanted.cancelLinger?.();
@@ -209,6 +218,7 @@ export class Streams implements DemandListener {
       alive: () => {
         const recovered = !wanted.healthy;
         wanted.excused = false;
+        wanted.isNotServed = false;
         wanted.healthy = true;
         wanted.heardAt = this.#options.clock.monotonic();
         if (!recovered) return;
@@ -218,8 +228,8 @@ export class Streams implements DemandListener {
       disrupted: (error) => {
         wanted.healthy = false;
         if (isKubeError(error, "forbidden")) allowed(false);
-        const isMissing =
-          wanted.view.mayBeMissing === true && isKubeError(error) && error.detail === "notServed";
+        wanted.isNotServed = isKubeError(error) && error.detail === "notServed";
+        const isMissing = wanted.view.mayBeMissing === true && wanted.isNotServed;
         wanted.excused = isMissing || connection !== MANAGEMENT;
         // An API server that says so is well.
         if (isMissing) health.alive();

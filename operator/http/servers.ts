@@ -10,6 +10,7 @@ import type { BindAddress } from "#operator/http/bind-address.ts";
 import { explainObject } from "#operator/explain.ts";
 import { newsAfter } from "#operator/news.ts";
 import { kindWords } from "#operator/object-question.ts";
+import { lacks } from "#operator/served-kinds.ts";
 import { traceObject } from "#operator/trace-answer.ts";
 import { createLifeSigns } from "#platform/observability/life-signs.ts";
 import type { RunningOperator } from "#operator/operator.ts";
@@ -74,7 +75,8 @@ function readiness({ running, role }: ServerOptions): Answer {
   if (operator.ready()) return { body: here === "standby" ? "ok, standby" : "ok" };
   const missing = operator.streams.state().filter(({ ready }) => !ready);
   const names = missing.map(({ name }) => name).join(", ");
-  return { status: 503, body: `not ready; waiting for the first list of, or for word from: ${names}` };
+  const waiting = `not ready; waiting for the first list of, or for word from: ${names}`;
+  return { status: 503, body: [waiting, ...operator.streams.lacking().map(lacks)].join("\n") };
 }
 
 function why({ running }: ServerOptions, { kind = "", namespace = "", name = "" }: PathParameters): Answer {

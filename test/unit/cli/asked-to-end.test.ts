@@ -9,7 +9,7 @@ import { systemClock } from "#platform/process/clock.ts";
 import { sendJson, sendStatus, startFaultServer, type Script } from "#test/support/fault-server.ts";
 
 /** `capfn run` in this process, against a management cluster that answers as told. */
-async function start(script: Script, flags: { leaderElect?: boolean } = {}) {
+async function start(script: Script, flags: { leaderElect?: boolean } = {}, attended = false) {
   const server = await startFaultServer(script);
   const folder = await mkdtemp(join(tmpdir(), "capfn-test-"));
   onTestFinished(async () => {
@@ -40,6 +40,7 @@ async function start(script: Script, flags: { leaderElect?: boolean } = {}) {
     print: () => undefined,
     say: () => undefined,
     interactive: false,
+    attended,
     stayAwake: () => () => undefined,
     contain: () => (act) => act(),
     ended: () => signal.promise,
@@ -68,7 +69,8 @@ async function start(script: Script, flags: { leaderElect?: boolean } = {}) {
     const answer = await fetch(`http://127.0.0.1:${port}${path}`, { headers: { connection: "close" } });
     return answer.status;
   };
-  return { server, ended, health, ask: () => signal.resolve("SIGTERM") };
+  const readiness = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
+  return { server, ended, health, readiness, ask: () => signal.resolve("SIGTERM") };
 }
 
 async function freePort(): Promise<number> {
@@ -144,5 +146,26 @@ describe("capfn run that cannot start", () => {
     const made = await start((_request, answer) => sendStatus(answer, 403, { reason: "Forbidden" }));
     await expect(made.ended).rejects.toThrow("403");
     await expect(made.health("/healthz")).rejects.toThrow("fetch failed");
+  });
+});
+
+const withoutMachines: Script = ({ path, query }, answer) => {
+  if (path.split("/").includes("harvestermachines")) answer.writeHead(404).end("404 page not found");
+  else if (!query.has("watch")) sendStatus(answer, 404, { reason: "NotFound" });
+};
+
+describe("capfn run without its resource types", { timeout: 30_000 }, () => {
+  it("refuses at a terminal, with the fix", async () => {
+    const made = await start(withoutMachines, {}, true);
+    await expect(made.ended).rejects.toThrow(/harvestermachines is not installed\n.*capfn manifests crds/);
+  });
+
+  it("waits elsewhere, and /readyz says for what", async () => {
+    const made = await start(withoutMachines);
+    await expect
+      .poll(() => made.readiness().catch(() => ""), { timeout: 8_000 })
+      .toContain("the cluster has no resource type harvestermachines.infrastructure.cluster.x-k8s.io");
+    made.ask();
+    await made.ended;
   });
 });
