@@ -1,4 +1,4 @@
-import { hubUrl } from "#operator/running-hub.ts";
+import { hubUrl, whyNotAsked } from "#operator/running-hub.ts";
 import { tokenIn } from "#events/transport/token-file.ts";
 
 /** Where a running hub's ingress is, and who we are to it. */
@@ -22,9 +22,10 @@ export async function postToHub(
     headers: { ...message.headers, ...(token !== undefined && { authorization: `Bearer ${token}` }) },
     body: message.body,
   }).catch((error: unknown) => {
-    throw new Error(`${url.href} does not answer; is capfn run there with --ingress-bind-address?`, {
-      cause: error,
-    });
+    throw new Error(
+      whyNotAsked(url, error) ??
+        `${url.href} does not answer; is capfn run there with --ingress-bind-address?`,
+    );
   });
   const answer = await response.text();
   if (response.ok) return answer;

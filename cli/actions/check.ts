@@ -7,13 +7,14 @@ import { lookAtIdentity, type IdentityLook } from "#cli/check/identity-secret.ts
 import { runFindings } from "#cli/check/management.ts";
 import { existingCluster, type Needs } from "#cli/check/needs.ts";
 import { readHarvesterKubeconfig } from "#cli/cluster-yaml/harvester-kubeconfig.ts";
+import { asData, type OutputFlags } from "#cli/output.ts";
 import { currentNamespace, managementClient, type ManagementChoice } from "#operator/management.ts";
 import type { Hypervisor } from "#platform/cluster-api/hypervisors.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import { parseKubeconfig } from "#platform/kube/kubeconfig.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
-export interface CheckFlags extends ManagementChoice {
+export interface CheckFlags extends ManagementChoice, OutputFlags {
   readonly namespace?: string;
   readonly account?: Place;
   readonly harvesterKubeconfig?: string;
@@ -24,7 +25,6 @@ export interface CheckFlags extends ManagementChoice {
   readonly network?: readonly string[];
   readonly ipPool?: readonly string[];
   readonly k8sVersion?: string;
-  readonly output?: "json";
 }
 
 /**
@@ -40,10 +40,10 @@ export async function check(
   const client = await managementClient(flags, terminal);
   try {
     const findings = await look(client, cluster, { flags, terminal });
-    terminal.print(flags.output === "json" ? JSON.stringify(findings) : renderFindings(findings));
+    terminal.print(asData(findings, flags) ?? renderFindings(findings));
     const failures = failuresIn(findings).length;
     if (failures > 0) throw new Error(`${failures} of ${findings.length} checks failed`);
-    if (flags.output !== "json" && !findings.some(({ side }) => side === "harvester" || side === "incus"))
+    if (flags.output === undefined && !findings.some(({ side }) => side === "harvester" || side === "incus"))
       terminal.say(
         "\nThis checked the management cluster only. To check Harvester too, name a cluster, or give --identity-secret or --harvester-kubeconfig",
       );

@@ -1,4 +1,5 @@
 import type { ClusterFlags } from "#cli/commands/flags.ts";
+import { asData, type OutputFlags } from "#cli/output.ts";
 import { allFunctions } from "#operator/functions.ts";
 import { managementClient } from "#operator/management.ts";
 import { parkedItems, type ParkedItem } from "#operator/parked-items.ts";
@@ -7,9 +8,7 @@ import { renderTable } from "#cli/table.ts";
 import { harvesterMachines, lxcMachines } from "#platform/kube/resources.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
-export interface ParkedFlags extends ClusterFlags {
-  readonly json?: boolean;
-}
+export interface ParkedFlags extends ClusterFlags, OutputFlags {}
 
 /** Prints what functions have given up on, since when, and what a person can do. Reads the objects only; no hub needs to run. */
 export async function parked(flags: ParkedFlags, terminal: Terminal): Promise<void> {
@@ -17,7 +16,8 @@ export async function parked(flags: ParkedFlags, terminal: Terminal): Promise<vo
   try {
     await requireSome(client, [harvesterMachines, lxcMachines]);
     const items = await parkedItems(client, allFunctions, flags.namespace);
-    terminal.print(flags.json === true ? JSON.stringify(items) : renderParked(items, flags.namespace));
+    if (flags.output !== "name") terminal.print(asData(items, flags) ?? renderParked(items, flags.namespace));
+    else for (const name of new Set(items.map(({ object }) => object))) terminal.print(name);
   } finally {
     client.close();
   }

@@ -1,4 +1,5 @@
 import type { ClusterFlags } from "#cli/commands/flags.ts";
+import { asData, type OutputFlags } from "#cli/output.ts";
 import { clusterStatuses } from "#cli/status/cluster-status.ts";
 import { followFleet, listFleet, type Fleet, type FleetScope } from "#cli/status/fleet.ts";
 import { fleetScope } from "#cli/status/scope.ts";
@@ -10,8 +11,7 @@ import type { KubeClient } from "#platform/kube/client.ts";
 import { sleep } from "#platform/process/clock.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
-export interface StatusFlags extends ClusterFlags {
-  readonly output?: "json" | "wide";
+export interface StatusFlags extends ClusterFlags, OutputFlags {
   readonly watch?: boolean;
 }
 
@@ -26,7 +26,10 @@ export async function status(flags: StatusFlags, terminal: Terminal): Promise<vo
   try {
     const scope = await fleetScope(client, flags.namespace);
     if (flags.watch === true) await keepShowing(client, scope, { flags, terminal });
-    else terminal.print(textOf(reportOn(await listFleet(client, scope), terminal), flags, terminal));
+    else {
+      const text = textOf(reportOn(await listFleet(client, scope), terminal), flags, terminal);
+      if (text !== "") terminal.print(text);
+    }
   } finally {
     client.close();
   }
@@ -39,7 +42,8 @@ async function keepShowing(
   { flags, terminal }: { readonly flags: StatusFlags; readonly terminal: Terminal },
 ): Promise<void> {
   const { clock } = terminal;
-  const isRedrawn = terminal.interactive && flags.output !== "json";
+  const isRedrawn = terminal.interactive && (flags.output ?? "wide") === "wide";
+  const before = isRedrawn ? CLEAR : flags.output === "yaml" ? "---\n" : "";
   const ending = new AbortController();
   void terminal.ended().then(() => ending.abort());
   let news = Promise.withResolvers<void>();
@@ -53,8 +57,8 @@ async function keepShowing(
     const report = reportOn(fleet.now(), terminal);
     const text = textOf(report, flags, terminal);
     // On a screen that is redrawn times may grow; a log is for changes.
-    const seen = isRedrawn ? text : JSON.stringify(report);
-    if (seen !== shown) terminal.print(isRedrawn ? `${CLEAR}${text}` : text);
+    const seen = isRedrawn || flags.output === "name" ? text : JSON.stringify(report);
+    if (seen !== shown && text !== "") terminal.print(`${before}${text}`);
     shown = seen;
   }
 }
@@ -72,8 +76,11 @@ function reportOn(fleet: Fleet, { clock }: Terminal): StatusReport {
   };
 }
 
-function textOf(report: StatusReport, { output, namespace }: StatusFlags, { clock }: Terminal): string {
-  return output === "json"
-    ? JSON.stringify(report)
-    : renderStatus(report, { now: clock.now(), wide: output === "wide", namespace });
+function textOf(report: StatusReport, flags: StatusFlags, { clock }: Terminal): string {
+  const { output, namespace } = flags;
+  if (output === "name")
+    return report.clusters.map(({ name }) => `cluster.cluster.x-k8s.io/${name}`).join("\n");
+  return (
+    asData(report, flags) ?? renderStatus(report, { now: clock.now(), wide: output === "wide", namespace })
+  );
 }

@@ -1,17 +1,17 @@
 import * as z from "zod";
 import type { ClusterFlags } from "#cli/commands/flags.ts";
+import { asData, type OutputFlags } from "#cli/output.ts";
 import type { NamedObject } from "#operator/object-question.ts";
 import { managementClient } from "#operator/management.ts";
 import { objectEvents, type ObjectEvent } from "#operator/object-events.ts";
 import type { ObjectQuestion } from "#operator/object-question.ts";
 import { absent, questionOf, targetOf } from "#operator/own-functions.ts";
-import { askHub, silentHub } from "#operator/running-hub.ts";
+import { askHub } from "#operator/running-hub.ts";
 import { tracedStepSchema, type TracedStepAnswer } from "#operator/trace-answer.ts";
 import { renderTimeline } from "#cli/timeline.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
-export interface TraceFlags extends ClusterFlags {
-  readonly json?: boolean;
+export interface TraceFlags extends ClusterFlags, OutputFlags {
   /** URL of a running hub's health address. */
   readonly hub: string;
 }
@@ -22,14 +22,15 @@ export async function trace(object: NamedObject, flags: TraceFlags, terminal: Te
   const target = targetOf(question);
   const client = await managementClient(flags, terminal);
   try {
-    const [steps, events] = await Promise.all([
+    const [told, events] = await Promise.all([
       remembered(flags.hub, question),
       objectEvents(client, target.type, target.ref),
     ]);
-    const isUnknown = (steps ?? []).length + events.length === 0;
+    const steps = typeof told === "string" ? [] : told;
+    const isUnknown = steps.length + events.length === 0;
     if (isUnknown && (await client.get(target.type, target.ref)) === undefined) throw absent(target);
-    if (steps === undefined) terminal.say(`${silentHub(flags.hub)}; these are the Kubernetes Events alone`);
-    print({ steps: steps ?? [], events }, target.shown, flags, terminal);
+    if (typeof told === "string") terminal.say(`${told}; these are the Kubernetes Events alone`);
+    print({ steps, events }, target.shown, flags, terminal);
   } finally {
     client.close();
   }
@@ -41,7 +42,8 @@ function print(
   flags: TraceFlags,
   terminal: Terminal,
 ): void {
-  if (flags.json === true) terminal.print(JSON.stringify({ object: shown, ...found }));
+  const data = asData({ object: shown, ...found }, flags);
+  if (data !== undefined) terminal.print(data);
   else if (found.steps.length + found.events.length > 0) terminal.print(renderTimeline(found));
   else
     terminal.print(
@@ -49,13 +51,13 @@ function print(
     );
 }
 
-/** The running hub's memory; undefined when no hub answers there. */
+/** The running hub's memory; as text for people, why it cannot be asked. */
 async function remembered(
   hub: string,
   { kind, namespace, name }: ObjectQuestion,
-): Promise<readonly TracedStepAnswer[] | undefined> {
+): Promise<readonly TracedStepAnswer[] | string> {
   const answer = await askHub(hub, `/trace/${kind}/${namespace}/${name}`);
-  if (answer === undefined) return undefined;
+  if (typeof answer === "string") return answer;
   if (!answer.ok)
     throw new Error(`${hub} answers ${answer.status}; --hub takes the health address of the hub that leads`);
   return z.array(tracedStepSchema).parse(await answer.json());

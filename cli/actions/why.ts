@@ -1,14 +1,15 @@
 import * as z from "zod";
 import { conditionsSchema } from "#api/condition.ts";
 import type { ClusterFlags } from "#cli/commands/flags.ts";
+import { asData, type OutputFlags } from "#cli/output.ts";
 import type { NamedObject } from "#operator/object-question.ts";
 import { explainObject, explanationSchema, type Explanation } from "#operator/explain.ts";
 import type { ObjectQuestion } from "#operator/object-question.ts";
 import { absent, questionOf, targetOf, type Target } from "#operator/own-functions.ts";
-import { managementConfig } from "#operator/management.ts";
+import { managementClient, managementConfig } from "#operator/management.ts";
 import { startRunningOperator } from "#operator/operator.ts";
 import { untilQuiet } from "#operator/quiet.ts";
-import { askHub, silentHub } from "#operator/running-hub.ts";
+import { askHub } from "#operator/running-hub.ts";
 import { requireKind } from "#operator/served-kinds.ts";
 import { renderTable } from "#cli/table.ts";
 import type { Terminal } from "#platform/terminal.ts";
@@ -18,11 +19,12 @@ import type { KubeObject } from "#platform/kube/resource.ts";
 import { createLog } from "#platform/observability/log.ts";
 
 const READY = "Ready";
+/** How long the answer of a hub waits for the management cluster, ms. */
+const READY_WITHIN_MS = 3_000;
 const conditionedSchema = z.looseObject({ status: z.looseObject({ conditions: conditionsSchema }) });
 
-export interface WhyFlags extends ClusterFlags {
+export interface WhyFlags extends ClusterFlags, OutputFlags {
   readonly ledgerNamespace: string;
-  readonly json?: boolean;
   /** URL of a running hub's health address. */
   readonly hub?: string;
 }
@@ -34,16 +36,26 @@ export async function why(object: NamedObject, flags: WhyFlags, terminal: Termin
   const { found, ready } =
     flags.hub === undefined
       ? await look(target, question, { flags, terminal })
-      : { found: await ask(flags.hub, question), ready: undefined };
+      : { found: await ask(flags.hub, question), ready: await readyInCluster(target, flags, terminal) };
   if (found === undefined) throw absent(target);
-  if (flags.json === true) terminal.print(JSON.stringify(found));
-  else terminal.print([...(ready === undefined ? [] : [ready, ""]), renderExplanations(found)].join("\n"));
+  // The answer is an array, so each entry has the object's `Ready`.
+  const entries = found.map((each) => ({ ...each, ready }));
+  const table = renderExplanations(found, flags.output === "wide");
+  terminal.print(
+    asData(entries, flags) ?? (ready === undefined ? table : `${readyWords(ready)}\n\n${table}`),
+  );
+}
+
+interface Ready {
+  readonly status: string;
+  readonly reason: string;
+  readonly message: string;
 }
 
 interface Look {
   readonly found: readonly Explanation[] | undefined;
   /** What the object's own condition `Ready` says. */
-  readonly ready: string | undefined;
+  readonly ready: Ready | undefined;
 }
 
 /** Judges every function without running anything or writing a byte. */
@@ -68,18 +80,37 @@ async function look(
     await untilQuiet(running.operator, clock, { timeoutMs: 10_000, quietMs: 0 });
     // Whoever may list the kind only is answered without it.
     const object = await running.management.get(type, ref).catch(() => undefined);
-    return { found: explainObject(running.operator.hub, question), ready: readyWords(object) };
+    return { found: explainObject(running.operator.hub, question), ready: readyOf(object) };
   } finally {
     await running.stop();
   }
 }
 
-/** `Ready=False WaitingForBootstrapData: ...`, or undefined when there is no such condition. */
-function readyWords(object: KubeObject | undefined): string | undefined {
+/** A hub does not tell it. Whoever reaches the hub, but not the management cluster, is answered without it. */
+async function readyInCluster(
+  { type, ref }: Target,
+  flags: WhyFlags,
+  terminal: Terminal,
+): Promise<Ready | undefined> {
+  const client = await managementClient({ ...flags, unattended: true }, terminal).catch(() => undefined);
+  const late = new AbortController();
+  const cancel = terminal.clock.schedule(READY_WITHIN_MS, () => late.abort());
+  try {
+    return readyOf(await client?.get(type, ref, { signal: late.signal }).catch(() => undefined));
+  } finally {
+    cancel();
+    client?.close();
+  }
+}
+
+function readyOf(object: KubeObject | undefined): Ready | undefined {
   const ready = findCondition(conditionedSchema.safeParse(object).data?.status.conditions, READY);
-  if (ready === undefined) return undefined;
-  const why = ready.message === "" ? ready.reason : `${ready.reason}: ${ready.message}`;
-  return `${READY}=${ready.status} ${why}`.trim();
+  return ready && { status: ready.status, reason: ready.reason, message: ready.message };
+}
+
+/** `Ready=False WaitingForBootstrapData: ...` */
+function readyWords({ status, reason, message }: Ready): string {
+  return `${READY}=${status} ${message === "" ? reason : `${reason}: ${message}`}`.trim();
 }
 
 async function ask(
@@ -87,14 +118,14 @@ async function ask(
   { kind, namespace, name }: ObjectQuestion,
 ): Promise<readonly Explanation[] | undefined> {
   const answer = await askHub(hub, `/why/${kind}/${namespace}/${name}`);
-  if (answer === undefined) throw new Error(silentHub(hub));
+  if (typeof answer === "string") throw new Error(answer);
   if (answer.status === 404) return undefined;
   if (!answer.ok)
     throw new Error(`${hub} answers ${answer.status}; --hub takes the health address of a running hub`);
   return z.array(explanationSchema).parse(await answer.json());
 }
 
-function renderExplanations(found: readonly Explanation[]): string {
+function renderExplanations(found: readonly Explanation[], isWide: boolean): string {
   const rows = found.map((each) => [
     each.function,
     each.predicate,
@@ -102,8 +133,10 @@ function renderExplanations(found: readonly Explanation[]): string {
     each.nextDue,
     each.faults === 0 ? "" : String(each.faults),
     each.lastOutcome,
+    ...(isWide ? [each.summary] : []),
   ]);
-  return renderTable(["FUNCTION", "PREDICATE", "STATE", "NEXT DUE", "FAULTS", "LAST OUTCOME"], rows);
+  const header = ["FUNCTION", "PREDICATE", "STATE", "NEXT DUE", "FAULTS", "LAST OUTCOME"];
+  return renderTable(isWide ? [...header, "SUMMARY"] : header, rows);
 }
 
 function readOnly<T extends { load(): Promise<unknown>; save(snapshot: never): Promise<void> }>(store: T): T {

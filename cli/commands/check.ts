@@ -1,6 +1,6 @@
 import { Argument, Option, type Command } from "commander";
 import type { CheckFlags } from "#cli/actions/check.ts";
-import { clusterOptions } from "#cli/commands/flags.ts";
+import { clusterOptions, outputOption } from "#cli/commands/flags.ts";
 import { clusterNamed, placeNamed, type Place } from "#cli/commands/place-argument.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
@@ -51,7 +51,7 @@ export function addCheckCommand(program: Command, terminal: Terminal): void {
     .addOption(new Option("--ssh-keypair <namespace/name>", "key pair").argParser(collected))
     .addOption(new Option("--network <namespace/name>", "VM network").argParser(collected))
     .addOption(new Option("--ip-pool <name>", "IPPool").argParser(collected))
-    .addOption(new Option("-o, --output <form>", "json: one JSON array").choices(["json"]))
+    .addOption(outputOption(["json", "yaml"], "json, yaml: one array"))
     .addHelpText(
       "after",
       "\nImage, key pair, network and pool may be given several times.\n\nExamples:\n  capfn check\n  capfn check demo -n demo\n  capfn check demo -n demo --k8s-version v1.36.0\n" +

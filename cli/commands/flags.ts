@@ -1,4 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
+import type { OutputForm } from "#cli/output.ts";
 import { hypervisors, type Hypervisor } from "#platform/cluster-api/hypervisors.ts";
 import { logLevels, type LogLevel } from "#platform/observability/log-level.ts";
 
@@ -94,6 +95,11 @@ export const objectClusterOptions: readonly Option[] = quietClusterOptions.map((
     ? new Option("-n, --namespace <name>", "namespace of the object; that of the context when left out")
     : option,
 );
+
+/** `-o` with the forms that fit a command. */
+export function outputOption(forms: readonly OutputForm[], meaning: string): Option {
+  return new Option("-o, --output <form>", meaning).choices(forms).conflicts("json");
+}
 
 /** Parses a flag that counts something. The error names the flag, the value and the mend. */
 export function positiveInteger(flag: string, text: string): number {

@@ -2,7 +2,7 @@ import { Option, type Command } from "commander";
 import type { ParkedFlags } from "#cli/actions/parked.ts";
 import type { ReplayFlags } from "#cli/actions/replay.ts";
 import type { SkipFlags } from "#cli/actions/skip.ts";
-import { objectClusterOptions, quietClusterOptions } from "#cli/commands/flags.ts";
+import { objectClusterOptions, outputOption, quietClusterOptions } from "#cli/commands/flags.ts";
 import { objectArgument } from "#cli/commands/object-argument.ts";
 import type { NamedObject } from "#operator/object-question.ts";
 import type { Terminal } from "#platform/terminal.ts";
@@ -25,8 +25,14 @@ function addParked(program: Command, terminal: Terminal): void {
     );
   for (const option of quietClusterOptions) command.addOption(option);
   command
-    .addOption(new Option("--json", "print one JSON array"))
-    .addHelpText("after", "\nExamples:\n  capfn parked\n  capfn parked -n demo --json")
+    .addOption(
+      outputOption(
+        ["json", "yaml", "name"],
+        "json, yaml: one array; name: the objects, as capfn replay takes them",
+      ),
+    )
+    .addOption(new Option("--json", "the same as -o json"))
+    .addHelpText("after", "\nExamples:\n  capfn parked\n  capfn parked -n demo -o json")
     .action(async (flags: ParkedFlags) => (await import("#cli/actions/parked.ts")).parked(flags, terminal));
 }
 

@@ -1,6 +1,6 @@
 import { Option, type Command } from "commander";
 import type { StatusFlags } from "#cli/actions/status.ts";
-import { quietClusterOptions } from "#cli/commands/flags.ts";
+import { outputOption, quietClusterOptions } from "#cli/commands/flags.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
 /** `capfn status`: how everything is, on one screen. */
@@ -15,10 +15,10 @@ export function addStatusCommand(program: Command, terminal: Terminal): void {
   for (const option of quietClusterOptions) command.addOption(option);
   command
     .addOption(
-      new Option(
-        "-o, --output <form>",
-        "json: one JSON object; wide: every cluster and every blocked object",
-      ).choices(["json", "wide"]),
+      outputOption(
+        ["json", "yaml", "wide", "name"],
+        "json, yaml: one object; wide: every cluster and every blocked object; name: the Clusters, as kubectl names them",
+      ),
     )
     .addOption(new Option("-w, --watch", "keep running, and update when something changes"))
     .addHelpText(

@@ -1,6 +1,6 @@
 import { Option, type Command } from "commander";
 import type { TraceFlags } from "#cli/actions/trace.ts";
-import { objectClusterOptions } from "#cli/commands/flags.ts";
+import { objectClusterOptions, outputOption } from "#cli/commands/flags.ts";
 import { objectArgument } from "#cli/commands/object-argument.ts";
 import type { NamedObject } from "#operator/object-question.ts";
 import type { Terminal } from "#platform/terminal.ts";
@@ -21,10 +21,11 @@ export function addTraceCommand(program: Command, terminal: Terminal): void {
     .addOption(
       new Option("--hub <url>", "health address of the running hub").default("http://localhost:9440"),
     )
-    .addOption(new Option("--json", "print one JSON object: steps and events"))
+    .addOption(outputOption(["json", "yaml"], "json, yaml: one object with steps and events"))
+    .addOption(new Option("--json", "the same as -o json"))
     .addHelpText(
       "after",
-      "\nExamples:\n  kubectl -n capfn-system port-forward deployment/capfn-hub 9440 &\n  capfn trace machine/worker-1 -n demo\n  capfn trace machine/demo/worker-1 --json | jq .steps[-1]",
+      "\nExamples:\n  kubectl -n capfn-system port-forward deployment/capfn-hub 9440 &\n  capfn trace machine/worker-1 -n demo\n  capfn trace machine/demo/worker-1 -o json | jq .steps[-1]",
     )
     .action(async (object: NamedObject, flags: TraceFlags) =>
       (await import("#cli/actions/trace.ts")).trace(object, flags, terminal),

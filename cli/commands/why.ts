@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { objectClusterOptions } from "#cli/commands/flags.ts";
+import { objectClusterOptions, outputOption } from "#cli/commands/flags.ts";
 import { objectArgument } from "#cli/commands/object-argument.ts";
 import type { NamedObject } from "#operator/object-question.ts";
 import type { WhyFlags } from "#cli/actions/why.ts";
@@ -26,10 +26,13 @@ export function addWhyCommand(program: Command, terminal: Terminal): void {
         "ask the running hub at its health address, e.g. http://localhost:9440; it also knows the last results",
       ),
     )
-    .addOption(new Option("--json", "print one JSON array"))
+    .addOption(
+      outputOption(["json", "yaml", "wide"], "json, yaml: one array; wide: also what each function is for"),
+    )
+    .addOption(new Option("--json", "the same as -o json"))
     .addHelpText(
       "after",
-      "\nExamples:\n  capfn why machine/worker-1 -n demo\n  capfn why machine/demo/worker-1 --json\n  capfn why machine/demo/worker-1 --hub http://localhost:9440",
+      "\nExamples:\n  capfn why machine/worker-1 -n demo\n  capfn why machine/demo/worker-1 -o yaml\n  capfn why machine/demo/worker-1 --hub http://localhost:9440",
     )
     .action(async (object: NamedObject, flags: WhyFlags) =>
       (await import("#cli/actions/why.ts")).why(object, flags, terminal),

@@ -56,7 +56,7 @@ export function hubAt(url: string): HubAccess {
   };
   const ask = async (place: string, path: string): Promise<HubSays> => {
     const answer = await askHub(place, path);
-    if (answer === undefined) return { trouble: silentHub(url) };
+    if (typeof answer === "string") return { trouble: silentHub(url) };
     if (answer.ok) return { answer: await answer.json() };
     return {
       trouble: `${url} answers ${answer.status}; --hub takes the health address of the hub that leads`,
