@@ -1,6 +1,7 @@
+import { readIdentities } from "#cli/backup/identities.ts";
 import { backedUpKinds } from "#cli/backup/kinds.ts";
 import { listIfServed } from "#cli/backup/list-if-served.ts";
-import { namedConfigMaps, namedSecrets, shownName, type SecretFiles } from "#cli/backup/named-objects.ts";
+import { namedConfigMaps, namedSecrets, shownName } from "#cli/backup/named-objects.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import { isKubeError } from "#platform/kube/errors.ts";
 import { KubeconfigError } from "#platform/kube/kubeconfig.ts";
@@ -38,7 +39,8 @@ export async function collect(client: KubeClient, options: CollectOptions): Prom
     files.push({ file, type, objects, restore: !installs });
   }
   const found = files.flatMap(({ objects }) => objects);
-  const named: SecretFiles = await namedSecrets(client, found, namespace);
+  const identities = await readIdentities(client, found);
+  const named = await namedSecrets(client, { objects: found, identities: identities.all }, namespace);
   if (withSecrets)
     for (const [file, objects] of Object.entries(named))
       files.push({ file, type: secrets, objects, restore: true });
@@ -46,11 +48,12 @@ export async function collect(client: KubeClient, options: CollectOptions): Prom
   const kept = withSecrets ? [...maps.open, ...maps.withCredentials] : maps.open;
   files.push({ file: "addon-configmaps.yaml", type: configMaps, objects: kept, restore: true });
   files.push(await namespacesOf(client, files));
-  const pools = await poolsOf(named["identity-secrets.yaml"], options);
+  const pools = await poolsOf(identities.ofHarvester, options);
   const secretMaps = withSecrets ? [] : maps.withCredentials;
   return {
     files: [...files, ...pools.files],
     leftOut: [
+      ...identities.absent.map((place) => `identity Secret ${place}: it does not exist`),
       ...secretMaps.map(
         (map) => `${shownName(configMaps, map)}: the credentials of a cloud provider are in it`,
       ),

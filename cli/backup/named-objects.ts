@@ -22,7 +22,6 @@ const SUFFIXES = ["kubeconfig", "ssh", "ca", "etcd", "proxy", "sa"];
 const namingSchema = z.looseObject({
   spec: z
     .looseObject({
-      identitySecret: z.looseObject({ namespace: z.string().optional(), name: z.string() }).optional(),
       updateCloudProviderConfig: z
         .looseObject({ manifestsConfigMapNamespace: z.string(), manifestsConfigMapName: z.string() })
         .optional(),
@@ -35,22 +34,20 @@ const namingSchema = z.looseObject({
     .catch(undefined),
 });
 
-/** The Secrets of clusters, those with the identity on Harvester wherever they are, and those that ClusterResourceSets ship. */
+/** The Secrets of clusters, these identities, and those that ClusterResourceSets ship. */
 export async function namedSecrets(
   client: Pick<KubeReader, "get" | "list">,
-  objects: readonly KubeObject[],
+  { objects, identities }: Record<"objects" | "identities", readonly KubeObject[]>,
   namespace: string | undefined,
 ): Promise<SecretFiles> {
-  const known = new Set<string>();
+  // An identity Secret may carry the label of a cluster, too.
+  const known = new Set(identities.map(({ metadata }) => metadata.uid));
   const cluster: KubeObject[] = [];
   const take = (into: KubeObject[], object: KubeObject | undefined): void => {
     if (object === undefined || known.has(object.metadata.uid)) return;
     known.add(object.metadata.uid);
     into.push(object);
   };
-  // First, because an identity Secret may carry the label of a cluster, too; IPPools are looked for with what is in this file.
-  const identity: KubeObject[] = [];
-  for (const name of identitiesIn(objects)) take(identity, await client.get(secrets, name));
   for await (const secret of client.list(secrets, { namespace, labelSelector: clusterNameLabel }))
     take(cluster, secret);
   const clusters = objects.filter(
@@ -64,7 +61,11 @@ export async function namedSecrets(
       );
   const addon: KubeObject[] = [];
   for (const name of shippedBy(objects, "Secret")) take(addon, await client.get(secrets, name));
-  return { "cluster-secrets.yaml": cluster, "identity-secrets.yaml": identity, "addon-secrets.yaml": addon };
+  return {
+    "cluster-secrets.yaml": cluster,
+    "identity-secrets.yaml": identities,
+    "addon-secrets.yaml": addon,
+  };
 }
 
 /** ConfigMaps with add-ons. */
@@ -98,15 +99,6 @@ export async function namedConfigMaps(
     places.has(`${metadata.namespace ?? ""}/${metadata.name}`) ||
     Object.keys(metadata.annotations ?? {}).some((name) => name.startsWith(CLOUD_RECORD_PREFIX));
   return { open: all.filter((map) => !isSecret(map)), withCredentials: all.filter(isSecret) };
-}
-
-function identitiesIn(objects: readonly KubeObject[]): ObjectName[] {
-  return objects.flatMap((object) => {
-    const identity = namingOf(object)?.identitySecret;
-    // A HarvesterIPPool names a Secret of its own namespace.
-    const namespace = identity?.namespace ?? object.metadata.namespace;
-    return identity === undefined || namespace === undefined ? [] : [{ namespace, name: identity.name }];
-  });
 }
 
 function shippedBy(objects: readonly KubeObject[], kind: "Secret" | "ConfigMap"): ObjectName[] {

@@ -77,14 +77,14 @@ function marks(stored: StoredObject): Record<string, string> {
 }
 
 /**
- * The old uid, where something on Harvester may carry it as the owner's label without the backup saying so: capfn writes it on the object only before
+ * The old uid, where something on the hypervisor may carry it as the owner's label without the backup saying so: capfn writes it on the object only before
  * its first write outside, which may have come after the backup. A machine whose VM the Go provider made must stay without, because
  * then its disks are found by name.
  */
 function identityToKeep({ type, object }: StoredObject): string | undefined {
   const { uid, annotations = {} } = object.metadata;
   if (type.group !== infrastructureGroup || annotations[IDENTITY_ANNOTATION] !== undefined) return undefined;
-  if (type.kind === "HarvesterCluster") return uid;
+  if (["HarvesterCluster", "LXCCluster", "LXCMachine"].includes(type.kind)) return uid;
   if (type.kind !== "HarvesterMachine") return undefined;
   if (!harvesterMachineView.schema.safeParse(object).success) return undefined;
   return hadVm(seenAs(harvesterMachineView, object, MANAGEMENT)) ? undefined : uid;

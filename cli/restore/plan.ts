@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { clusterNameLabel } from "#api/names.ts";
 import type { StoredBackup } from "#cli/backup/files.ts";
+import { identitiesOf, shownPlace, type NamedIdentity } from "#cli/backup/identities.ts";
 import { isCluster, isPaused } from "#cli/restore/anew.ts";
 import { inOrder } from "#cli/restore/order.ts";
 import { nameOf, restorable, shown, type StoredObject } from "#cli/restore/stored-object.ts";
@@ -63,13 +64,7 @@ async function kindsNotServed(client: Reader, stored: readonly StoredObject[]): 
 }
 
 const namingSchema = z.looseObject({
-  spec: z
-    .looseObject({
-      clusterName: z.string().optional(),
-      identitySecret: z.looseObject({ namespace: z.string().optional(), name: z.string() }).optional(),
-    })
-    .optional()
-    .catch(undefined),
+  spec: z.looseObject({ clusterName: z.string().optional() }).optional().catch(undefined),
 });
 
 /** Clusters that are not paused, or are not there, while objects that belong to them are. */
@@ -98,9 +93,6 @@ function clusterOf({ type, object }: StoredObject): { namespace: string; name: s
   return owner === undefined ? undefined : { namespace, name: owner };
 }
 
-/** Kinds that reach their Harvester with an identity Secret. */
-const reaching = new Set(["HarvesterCluster", "HarvesterIPPool"]);
-
 /** Without its identity Secret a cluster would be looked after by nobody, once it is let go, and a pool would serve no claim. */
 async function identitiesMissing(client: Reader, stored: readonly StoredObject[]): Promise<string[]> {
   const inBackup = new Set(
@@ -109,14 +101,13 @@ async function identitiesMissing(client: Reader, stored: readonly StoredObject[]
       .map(({ object: { metadata } }) => `${metadata.namespace ?? ""}/${metadata.name}`),
   );
   const problems = new Set<string>();
-  for (const each of stored) {
-    const identity = namingSchema.parse(each.object).spec?.identitySecret;
-    if (identity === undefined || !reaching.has(each.type.kind)) continue;
-    // A HarvesterIPPool names a Secret of its own namespace.
-    const at = { namespace: identity.namespace ?? each.object.metadata.namespace ?? "", name: identity.name };
-    const name = `${at.namespace}/${at.name}`;
-    if (!inBackup.has(name) && (await client.get(secrets, at)) === undefined)
-      problems.add(`identity Secret ${name} is neither in the backup nor in this cluster; create it first`);
+  const isThere = async (at: NamedIdentity["at"]): Promise<boolean> =>
+    inBackup.has(shownPlace(at)) || (await client.get(secrets, at)) !== undefined;
+  for (const { at, original } of identitiesOf(stored.map(({ object }) => object))) {
+    if ((await isThere(at)) || (original !== undefined && (await isThere(original)))) continue;
+    problems.add(
+      `identity Secret ${shownPlace(at)} is neither in the backup nor in this cluster; create it first`,
+    );
   }
   return [...problems];
 }

@@ -6,11 +6,13 @@ import { CLOUD_RECORD_PREFIX } from "#platform/cluster-api/cloud-config-record.t
 import type { KubeClient } from "#platform/kube/client.ts";
 import { apiVersionOf, type KubeObject, type ResourceType } from "#platform/kube/resource.ts";
 import {
+  clusters,
   configMaps,
   customResourceDefinitions,
   harvesterClusters,
   harvesterIpPools,
   ipPools,
+  lxcClusters,
   secrets,
 } from "#platform/kube/resources.ts";
 import { FakeApi } from "#test/support/fake-api.ts";
@@ -37,7 +39,12 @@ const usable = Buffer.from(
 /** A management cluster with a cluster, and an IPPool whose Secret stands beside it. */
 function stage({ kubeconfig = usable }: { kubeconfig?: string | undefined } = {}) {
   const management = new FakeApi("management", { requests: [], faultAt: () => undefined });
-  for (const { group, version, kind, plural } of [harvesterClusters, harvesterIpPools]) {
+  for (const { group, version, kind, plural } of [
+    clusters,
+    harvesterClusters,
+    harvesterIpPools,
+    lxcClusters,
+  ]) {
     const versions = [{ name: version, served: true, storage: true }];
     const spec = { group, scope: "Namespaced", names: { kind, plural }, versions };
     management.put(
@@ -152,4 +159,52 @@ test("a restore asks for the identity Secret of a HarvesterIPPool, and tells wha
   expect(notes).toContain("not in the backup: ConfigMap demo/cloud-config: why");
   const there = await planRestore(stage(), backup);
   expect(there.problems.filter((problem) => problem.startsWith("identity"))).toEqual([]);
+});
+
+const onIncus = objectOf(lxcClusters, "lab", { spec: { secretRef: { name: "incus" } } });
+const borrowing = objectOf(clusters, "lab", {
+  metadata: { annotations: { "capfn.dev/identity-from": "infra" } },
+  spec: { infrastructureRef: { kind: "LXCCluster", name: "lab" } },
+});
+
+test("the identity of an LXCCluster is saved with its original and its administrator, and is taken for no Harvester", async () => {
+  const management = stage();
+  const annotations = { "capfn.dev/incus-admin": "admin" };
+  for (const object of [
+    onIncus,
+    borrowing,
+    objectOf(secrets, "incus"),
+    objectOf(secrets, "incus", { metadata: { namespace: "infra", uid: "original", annotations } }),
+    objectOf(secrets, "admin", { metadata: { namespace: "infra" } }),
+  ])
+    management.put(object);
+  const { names, leftOut } = await collected(management, true);
+  expect(names["identity-secrets.yaml"]).toEqual([
+    "demo/incus",
+    "demo/two",
+    "fleet/one",
+    "infra/admin",
+    "infra/incus",
+  ]);
+  expect(leftOut).toEqual([]);
+});
+
+test("an identity Secret that does not exist is named as left out", async () => {
+  const management = stage();
+  management.put(onIncus);
+  const { leftOut } = await collected(management, true);
+  expect(leftOut).toEqual(["identity Secret demo/incus: it does not exist"]);
+});
+
+test("a restore asks for the identity Secret of an LXCCluster, unless the one it is copied from is there", async () => {
+  const files = [
+    { file: "lxcclusters.yaml", type: lxcClusters, objects: [onIncus], restore: true },
+    { file: "clusters.yaml", type: clusters, objects: [borrowing], restore: true },
+  ];
+  const management = new FakeApi("management", { requests: [], faultAt: () => undefined });
+  expect((await planRestore(management, { manifest, files })).problems).toEqual([
+    "identity Secret demo/incus is neither in the backup nor in this cluster; create it first",
+  ]);
+  management.put(objectOf(secrets, "incus", { metadata: { namespace: "infra" } }));
+  expect((await planRestore(management, { manifest, files })).problems).toEqual([]);
 });

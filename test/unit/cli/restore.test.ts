@@ -4,7 +4,14 @@ import { inOrder } from "#cli/restore/order.ts";
 import type { StoredObject } from "#cli/restore/stored-object.ts";
 import { IDENTITY_ANNOTATION } from "#platform/cluster-api/infrastructure.ts";
 import type { ResourceType } from "#platform/kube/resource.ts";
-import { clusters, harvesterMachines, machines, secrets } from "#platform/kube/resources.ts";
+import {
+  clusters,
+  harvesterMachines,
+  lxcClusters,
+  lxcMachines,
+  machines,
+  secrets,
+} from "#platform/kube/resources.ts";
 import { goMachine } from "#test/unit/functions/go-provider-objects.ts";
 
 interface Given {
@@ -98,4 +105,12 @@ describe("objects of a backup", () => {
     if (identity === undefined)
       expect(object.metadata["annotations"]).not.toHaveProperty([IDENTITY_ANNOTATION]);
   });
+
+  test.each([lxcClusters, lxcMachines])(
+    "an $kind keeps its first uid, which an instance made since would carry",
+    (type) => {
+      const { metadata } = anew(stored(type, "old"), new Map());
+      expect(metadata["annotations"]).toEqual({ [IDENTITY_ANNOTATION]: "old-uid" });
+    },
+  );
 });
