@@ -17,6 +17,7 @@ export function standingOf(
   conditions: readonly Condition[] | undefined,
   machine: Seen<Machine> | undefined,
   isVmMissing: boolean,
+  guest: "VM" | "instance" = "VM",
 ): Standing | undefined {
   const ready = findCondition(conditions, "Ready");
   const node = machine?.status.nodeRef?.name;
@@ -24,5 +25,5 @@ export function standingOf(
   if (ready.status !== "True") return { reason: ready.reason, message: ready.message };
   return node === undefined
     ? undefined
-    : { reason: "NotStuck", message: `nothing is wrong: the VM runs, and Node ${node} has joined` };
+    : { reason: "NotStuck", message: `nothing is wrong: the ${guest} runs, and Node ${node} has joined` };
 }

@@ -9,10 +9,13 @@ import type { Terminal } from "#platform/terminal.ts";
 export function addDiagnoseCommand(program: Command, terminal: Terminal): void {
   const command = program
     .command("diagnose")
-    .summary("look into a machine now: its VM, disks, warnings on Harvester, and cloud-init of the guest")
+    .summary(
+      "look into a machine now: its VM or instance, disks and warnings on Harvester, and cloud-init of the guest",
+    )
     .description(
       "Makes the same checks as capfn does for a stuck machine, and prints everything it finds. It changes nothing.\n" +
-        "If there is a Secret <cluster>-ssh, it also asks the guest over SSH. Credentials and bootstrap data are redacted.",
+        "On Harvester it asks the guest over SSH, if there is a Secret <cluster>-ssh. On LXD and Incus it asks through the server.\n" +
+        "Credentials and bootstrap data are redacted.",
     )
     .addArgument(objectArgument());
   for (const option of objectClusterOptions) command.addOption(option);
