@@ -1,12 +1,15 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { filesOn } from "#cli/manifests/for-hypervisors.ts";
 import { filesOf, listOfSets } from "#cli/manifests/sets.ts";
+import type { Hypervisor } from "#platform/cluster-api/hypervisors.ts";
 import { projectFiles } from "#platform/project-files.ts";
 import type { Terminal } from "#platform/terminal.ts";
 import { version } from "#platform/version.ts";
 import { dashboardConfigMap } from "#render/chart/monitoring.ts";
 
 export interface ManifestsFlags {
+  readonly on: readonly Hypervisor[];
   readonly image?: string;
   readonly output?: string;
 }
@@ -14,14 +17,14 @@ export interface ManifestsFlags {
 /** Prints or writes the files of these sets; without a set, what there is. */
 export async function manifests(
   names: readonly string[],
-  { image, output }: ManifestsFlags,
+  { on, image, output }: ManifestsFlags,
   terminal: Terminal,
 ): Promise<void> {
   if (names.length === 0) {
     terminal.print(listOfSets());
     return;
   }
-  const files = [...filesOf(names, await projectFiles())].map(
+  const files = [...filesOf(names, filesOn(on, await projectFiles()), on)].map(
     ([path, text]) => [path, image === undefined ? text : withImage(text, image)] as const,
   );
   if (image === undefined && files.some(([, text]) => text.includes(OWN_IMAGE)))

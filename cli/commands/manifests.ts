@@ -1,6 +1,7 @@
-import { Argument, InvalidArgumentError, type Command } from "commander";
+import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import type { ManifestsFlags } from "#cli/actions/manifests.ts";
 import { listOfSets, setNames } from "#cli/manifests/sets.ts";
+import { hypervisors } from "#platform/cluster-api/hypervisors.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
 /** `capfn manifests <set>`: what is applied beside capfn itself, without a clone of the repository. */
@@ -15,6 +16,11 @@ export function addManifestsCommand(program: Command, terminal: Terminal): void 
       "Prints the manifests of this version of capfn as one stream of YAML, for kubectl apply, or writes them into a folder.",
     )
     .addArgument(sets)
+    .addOption(
+      new Option("--on <hypervisor...>", "where machines run; incus means LXD too. Write it after the sets")
+        .choices(hypervisors)
+        .default(["harvester"]),
+    )
     .option("--image <image>", "where capfn's image is, e.g. registry.example.com/capfn:0.1.0")
     .option(
       "--output <folder>",
@@ -25,6 +31,7 @@ export function addManifestsCommand(program: Command, terminal: Terminal): void 
       `\nSets:\n${listOfSets()}\n` +
         "\nExamples:\n  capfn manifests crds admission | kubectl apply --server-side -f -\n" +
         "  capfn manifests keda --image registry.example.com/capfn:0.1.0 | kubectl apply --server-side -f -\n" +
+        "  capfn manifests crds admission --on incus | kubectl apply --server-side -f -\n" +
         "  capfn manifests examples --output examples",
     )
     .action(async (names: readonly string[], flags: ManifestsFlags) =>

@@ -56,3 +56,24 @@ test("a set that does not exist is told with those that do", async () => {
   expect(stderr).toMatch(/There is no set "crd".*\n +crds +capfn's resource types/);
   expect((await commandHere("manifests")).stdout).toMatch(/^ +crds +capfn's resource types/);
 });
+
+test("with --on incus the sets are those for LXD and Incus, and both hypervisors can be named", async () => {
+  const sets = ["crds", "admission", "in-process", "cluster-class"];
+  const { stdout } = await commandHere("manifests", ...sets, "--on", "incus");
+  for (const name of ["lxcmachines.infrastructure", "remediationrequests.capfn.dev", "capfn-lxcclusters"])
+    expect(stdout).toContain(`\n  name: ${name}`);
+  expect(stdout).toContain("name: capn-v1beta2\n");
+  expect(stdout).not.toMatch(/name: (?:capfn-)?harvester/);
+  expect([...new Set(stdout.match(/--on=\w+/g))]).toEqual(["--on=incus"]);
+  const both = await commandHere("manifests", ...sets, "--on", "harvester", "incus");
+  expect(both.stdout).toContain("\n  name: harvestermachines.infrastructure");
+  for (const plural of ["harvestermachines", "lxcmachines"])
+    expect(both.stdout).toContain(`- ${plural}/status\n`);
+  expect([...new Set(both.stdout.match(/--on=\w+/g))]).toEqual(["--on=harvester", "--on=incus"]);
+});
+
+test("a set that has nothing for LXD and Incus says what to take instead", async () => {
+  const { code, stdout, stderr } = await commandHere("manifests", "crds", "keda", "--on", "incus");
+  expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
+  expect(stderr).toMatch(/set keda is for Harvester only; .*hypervisors\.incus=true/);
+});
