@@ -45,7 +45,7 @@ export async function check(
     if (failures > 0) throw new Error(`${failures} of ${findings.length} checks failed`);
     if (flags.output === undefined && !findings.some(({ side }) => side === "harvester" || side === "incus"))
       terminal.say(
-        "\nThis checked the management cluster only. To check Harvester too, name a cluster, or give --identity-secret or --harvester-kubeconfig",
+        "\nThis checked the management cluster only. To check the hypervisor too, name a cluster, or give --identity-secret or --harvester-kubeconfig",
       );
   } finally {
     client.close();
@@ -82,7 +82,15 @@ async function look(client: KubeClient, cluster: Place | undefined, question: Qu
     ...(server === undefined
       ? []
       : await incusFindings(
-          { server, needs: incus, images: image, version, management: client, namespace },
+          {
+            server,
+            needs: incus,
+            images: image,
+            version,
+            management: client,
+            namespace,
+            withLeftovers: true,
+          },
           terminal,
         )),
     ...(nodes ?? []),

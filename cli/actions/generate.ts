@@ -1,4 +1,4 @@
-import { checkBeforeApply } from "#cli/check/before-apply.ts";
+import { checkBeforeApply, checkBeforeApplyOnIncus } from "#cli/check/before-apply.ts";
 import { problemWith, readAnswers } from "#cli/cluster-yaml/answers.ts";
 import { applyAnew, applyCluster } from "#cli/cluster-yaml/apply.ts";
 import { clusterDocuments } from "#cli/cluster-yaml/documents.ts";
@@ -76,9 +76,12 @@ async function generateOnIncus(
     flags.interactive === true ? ["--interactive asks about Harvester; give the flags instead"] : [];
   if (read.options === undefined || asks.length > 0) throw nothingGenerated([...read.problems, ...asks]);
   const documents = incusDocuments(read.options);
-  if (flags.apply !== true) terminal.print(yamlOf(documents).trimEnd());
-  else
-    await applyAnew(documents, { choice: flags, kubectl: "kubectl", force: flags.force === true }, terminal);
+  if (flags.apply !== true) {
+    terminal.print(yamlOf(documents).trimEnd());
+    return;
+  }
+  if (flags.check !== false) await checkBeforeApplyOnIncus(read.options, flags, terminal);
+  await applyAnew(documents, { choice: flags, kubectl: "kubectl", force: flags.force === true }, terminal);
 }
 
 function nothingGenerated(problems: readonly string[]): Error {

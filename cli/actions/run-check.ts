@@ -22,7 +22,10 @@ export async function refuseWithoutTypes(
   const client = createKubeClient(management, { clock, random });
   const late = Promise.withResolvers<[]>();
   const cancel = clock.schedule(WITHIN_MS, () => late.resolve([]));
-  const findings = await Promise.race([typesFindings(client, neededTypes(on)).catch(() => []), late.promise]);
+  const findings = await Promise.race([
+    typesFindings(client, neededTypes(on), on).catch(() => []),
+    late.promise,
+  ]);
   cancel();
   client.close();
   const failures = failuresIn(findings);

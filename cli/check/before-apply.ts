@@ -1,10 +1,14 @@
-import { failuresIn, renderFindings } from "#cli/check/finding.ts";
+import { failuresIn, renderFindings, type Finding } from "#cli/check/finding.ts";
 import { harvesterFindings } from "#cli/check/harvester.ts";
+import { newClusterFindings } from "#cli/check/incus/before-apply.ts";
 import { applyFindings } from "#cli/check/management.ts";
 import { needsOf } from "#cli/check/needs.ts";
 import { clusterDocuments } from "#cli/cluster-yaml/documents.ts";
+import type { IncusOptions } from "#cli/cluster-yaml/incus/answers.ts";
+import { incusDocuments } from "#cli/cluster-yaml/incus/documents.ts";
 import type { ClusterOptions } from "#cli/cluster-yaml/options.ts";
 import { managementClient, type ManagementChoice } from "#operator/management.ts";
+import type { KubeClient } from "#platform/kube/client.ts";
 import { parseKubeconfig } from "#platform/kube/kubeconfig.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
@@ -18,13 +22,32 @@ export async function checkBeforeApply(
   choice: ManagementChoice,
   terminal: Terminal,
 ): Promise<void> {
+  await refuseUnlessFit(choice, terminal, (client) => [
+    applyFindings(client, clusterDocuments(options, kubeconfig)),
+    harvesterFindings(parseKubeconfig(kubeconfig, "harvester"), needsOf(options), terminal.clock),
+  ]);
+}
+
+/** The same for a cluster on LXD or Incus. */
+export async function checkBeforeApplyOnIncus(
+  options: IncusOptions,
+  choice: ManagementChoice,
+  terminal: Terminal,
+): Promise<void> {
+  await refuseUnlessFit(choice, terminal, (client) => [
+    applyFindings(client, incusDocuments(options)),
+    newClusterFindings(client, options, terminal),
+  ]);
+}
+
+async function refuseUnlessFit(
+  choice: ManagementChoice,
+  terminal: Terminal,
+  look: (client: KubeClient) => readonly Promise<Finding[]>[],
+): Promise<void> {
   const client = await managementClient(choice, terminal);
   try {
-    const [there, beyond] = await Promise.all([
-      applyFindings(client, clusterDocuments(options, kubeconfig)),
-      harvesterFindings(parseKubeconfig(kubeconfig, "harvester"), needsOf(options), terminal.clock),
-    ]);
-    const findings = [...there, ...beyond];
+    const findings = (await Promise.all(look(client))).flat();
     const failures = failuresIn(findings);
     if (failures.length > 0)
       throw new Error(

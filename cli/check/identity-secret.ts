@@ -37,7 +37,7 @@ export async function lookAtIdentity(
       return {
         finding: failed(what, "there is none", [
           on === "incus"
-            ? `kubectl -n ${at.namespace ?? ""} create secret generic ${at.name} --from-literal=server=https://<host>:8443 --from-file=server-crt --from-file=client-crt --from-file=client-key --from-literal=project=<project>`
+            ? `capfn identity --on incus --project <project> --apply-to-management -n ${at.namespace ?? ""} --secret ${at.name}`
             : `capfn identity --harvester-kubeconfig admin-of-harvester.yaml --target-namespace <namespace> --apply-to-management -n ${at.namespace ?? ""} --secret ${at.name}`,
         ]),
       };

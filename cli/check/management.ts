@@ -24,13 +24,12 @@ const ownTypes: readonly ResourceType[] = customResources.map(({ group, kind, pl
   namespaced: true,
 }));
 
-/** The hypervisors that capfn is installed for: what is about another is neither there nor needed. Harvester where there is nothing at all. */
+/** The hypervisors that capfn is installed for: what is about another is neither there nor needed. */
 async function installedFor(client: Pick<KubeReader, "get">): Promise<readonly Hypervisor[]> {
   const missing = await notServed(client, ownTypes);
-  const found = hypervisors.filter((each) =>
+  return hypervisors.filter((each) =>
     ownTypes.some((type) => hypervisorOf(type.plural) === each && !missing.includes(type)),
   );
-  return found.length === 0 ? ["harvester"] : found;
 }
 
 function isAbout(plural: string, installed: readonly Hypervisor[]): boolean {
@@ -52,10 +51,11 @@ export async function runFindings(
     account,
   }: { readonly namespace: string | undefined; readonly account: ObjectName | undefined },
 ): Promise<Finding[]> {
-  const installed = await installedFor(client);
+  const found = await installedFor(client);
+  const installed: readonly Hypervisor[] = found.length === 0 ? ["harvester"] : found;
   const own = ownTypes.filter(({ plural }) => isAbout(plural, installed));
-  const types = await typesFindings(client, [clusters, machines, ...own]);
-  const fields = await ownFieldsFinding(client);
+  const types = await typesFindings(client, [clusters, machines, ...own], found);
+  const fields = await ownFieldsFinding(client, found);
   return [
     ...types,
     ...(fields === undefined ? [] : [fields]),
@@ -75,6 +75,7 @@ export async function applyFindings(client: KubeClient, documents: readonly NewO
     ...(await typesFindings(
       client,
       [...types.values()].filter(({ group }) => group !== ""),
+      hypervisors.filter((each) => [...types.values()].some(({ plural }) => hypervisorOf(plural) === each)),
     )),
     ...(isOfClass ? [await topologyFinding(client, true)] : []),
     await applyRights(client, documents),

@@ -5,6 +5,8 @@ import { harvesterMachineSpecSchema } from "#api/harvester-machine.ts";
 import { incusNeeds, type IncusNeeds } from "#cli/check/incus/needs.ts";
 import type { ClusterOptions } from "#cli/cluster-yaml/options.ts";
 import { identitySecretOf } from "#functions/incus/machine-scope.ts";
+import { seenAs } from "#functions/lifecycle/fresh-look.ts";
+import { lxcClusterView } from "#platform/cluster-api/lxc-cluster.ts";
 import type { KubeReader } from "#platform/kube/client.ts";
 import type { ObjectName } from "#platform/kube/resource.ts";
 import {
@@ -13,6 +15,7 @@ import {
   harvesterMachineTemplates,
   lxcClusters,
 } from "#platform/kube/resources.ts";
+import { MANAGEMENT } from "#platform/kube/view.ts";
 
 /** What machines need to find on Harvester. References are as people write them: `namespace/name`, or `name` in the target namespace. */
 export interface Needs {
@@ -77,7 +80,7 @@ export async function existingCluster(
     );
   if (type === lxcClusters) {
     const needs = await incusNeeds(client, at, own);
-    return { on: "incus", needs, identitySecret: identitySecretOf(needs.cluster) };
+    return { on: "incus", needs, identitySecret: identitySecretOf(seenAs(lxcClusterView, own, MANAGEMENT)) };
   }
   const { spec } = ownSchema.parse(own);
   const machines = await machineSpecs(client, at);

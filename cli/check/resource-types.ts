@@ -3,6 +3,7 @@ import { capfnGroup, infrastructureGroup } from "#api/names.ts";
 import { customResources } from "#api/custom-resources.ts";
 import { judgeOf, type Finding } from "#cli/check/finding.ts";
 import { notServed } from "#operator/served-kinds.ts";
+import type { Hypervisor } from "#platform/cluster-api/hypervisors.ts";
 import type { KubeReader } from "#platform/kube/client.ts";
 import { isKubeError } from "#platform/kube/errors.ts";
 import type { ResourceType } from "#platform/kube/resource.ts";
@@ -25,31 +26,36 @@ const definitionSchema = z.looseObject({
 
 type Version = z.infer<typeof definitionSchema>["spec"]["versions"][number];
 
-const OWN_FIX = "capfn manifests crds admission | kubectl apply --server-side -f -";
+/** The command that installs capfn's resource types for these hypervisors; where none is known, one for each. */
+function ownFix(on: readonly Hypervisor[]): string[] {
+  if (on.length === 0) return [...ownFix(["harvester"]), `# for LXD and Incus: ${ownFix(["incus"]).join()}`];
+  const flag = on.includes("incus") ? ` --on ${on.join(" ")}` : "";
+  return [`capfn manifests crds admission${flag} | kubectl apply --server-side -f -`];
+}
 
-/** Who brings the resource types of a group. */
-const fixes: readonly (readonly [group: RegExp, fix: string])[] = [
-  [new RegExp(`^(?:${infrastructureGroup}|${capfnGroup})$`), OWN_FIX],
-  [
-    /^(?:controlplane|bootstrap)\.cluster\.x-k8s\.io$/,
-    "clusterctl init --control-plane rke2 --bootstrap rke2",
-  ],
-  [/(?:^|\.)cluster\.x-k8s\.io$/, "clusterctl init --core cluster-api"],
-  [/^fleet\.cattle\.io$/, "install Fleet, or leave out --fleet-addon-repo"],
-];
+/** Who brings these resource types of one group. */
+function fixFor(group: string, types: readonly ResourceType[], on: readonly Hypervisor[]): string[] {
+  if (group === infrastructureGroup || group === capfnGroup) return ownFix(on);
+  if (/^(?:controlplane|bootstrap)\.cluster\.x-k8s\.io$/.test(group)) {
+    const provider = types.some(({ plural }) => plural.startsWith("kubeadm")) ? "kubeadm" : "rke2";
+    return [`clusterctl init --control-plane ${provider} --bootstrap ${provider}`];
+  }
+  if (/(?:^|\.)cluster\.x-k8s\.io$/.test(group)) return ["clusterctl init --core cluster-api"];
+  return group === "fleet.cattle.io" ? ["install Fleet, or leave out --fleet-addon-repo"] : [];
+}
 
 /** Whether the management cluster has these resource types, in the versions that capfn speaks. */
 export async function typesFindings(
   client: Pick<KubeReader, "get">,
   types: readonly ResourceType[],
+  on: readonly Hypervisor[],
 ): Promise<Finding[]> {
   const missing = await notServed(client, types);
   const byGroup = Map.groupBy(missing, ({ group }) => group);
   const findings = await Promise.all(
     [...byGroup].map(async ([group, lacking]) => {
       const told = await Promise.all(lacking.map((type) => whatIsThere(client, type)));
-      const fix = fixes.find(([pattern]) => pattern.test(group))?.[1];
-      return failed(`resource types of ${group}`, told.join("; "), fix === undefined ? [] : [fix]);
+      return failed(`resource types of ${group}`, told.join("; "), fixFor(group, lacking, on));
     }),
   );
   return findings.length === 0 ? [ok("resource types")] : findings;
@@ -66,7 +72,10 @@ async function whatIsThere(
 }
 
 /** Whether capfn's own definitions are of this release: older ones drop the fields they do not know. */
-export async function ownFieldsFinding(client: Pick<KubeReader, "get">): Promise<Finding | undefined> {
+export async function ownFieldsFinding(
+  client: Pick<KubeReader, "get">,
+  on: readonly Hypervisor[],
+): Promise<Finding | undefined> {
   const lacking = await Promise.all(
     customResources.map(async (resource) => {
       const { metadata, spec } = customResourceDefinition(resource);
@@ -83,7 +92,7 @@ export async function ownFieldsFinding(client: Pick<KubeReader, "get">): Promise
   const said = lacking.flat();
   return said.length === 0
     ? undefined
-    : warning("fields", `the definitions are of an older capfn: ${said.join("; ")}`, [OWN_FIX]);
+    : warning("fields", `the definitions are of an older capfn: ${said.join("; ")}`, ownFix(on));
 }
 
 /** None when there is no such definition, or it may not be read. */

@@ -37,7 +37,7 @@ export function addCheckCommand(program: Command, terminal: Terminal): void {
     .addOption(
       new Option(
         "--identity-secret <namespace/name>",
-        "Secret of the management cluster that contains this kubeconfig",
+        "Secret of the management cluster that leads to Harvester, LXD or Incus",
       ).argParser(placeNamed),
     )
     .addOption(new Option("--target-namespace <name>", "namespace on Harvester for VMs"))

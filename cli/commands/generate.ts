@@ -14,7 +14,7 @@ export function addGenerateCommand(program: Command, terminal: Terminal): void {
     .description(
       "Prints a Cluster of the ClusterClass harvester-rke2 and everything it needs: namespace, identity Secret, add-ons, health check.\n" +
         "Clusters do not share any of these objects. Applying them again removes nothing.\n" +
-        "With --on incus it prints a Cluster of the ClusterClass capn-v1beta2, with kubeadm. Create the identity Secret before.",
+        "With --on incus it prints a Cluster of the ClusterClass capn-v1beta2, with kubeadm. Create the identity Secret before, with capfn identity.",
     );
   command.addOption(
     new Option("--on <hypervisor>", "where its machines run; incus means LXD too")

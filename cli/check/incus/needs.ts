@@ -2,16 +2,14 @@ import * as z from "zod";
 import { clusterNameLabel } from "#api/names.ts";
 import type { LxcMachineSpec } from "#api/lxc-machine.ts";
 import { lxcMachineSpecSchema } from "#api/lxc-machine.ts";
-import { seenAs } from "#functions/lifecycle/fresh-look.ts";
 import { lxcClusterView, type LxcClusterBody } from "#platform/cluster-api/lxc-cluster.ts";
 import type { KubeReader } from "#platform/kube/client.ts";
 import type { KubeObject } from "#platform/kube/resource.ts";
 import { clusters, lxcMachineTemplates, machines } from "#platform/kube/resources.ts";
-import { MANAGEMENT, type Seen } from "#platform/kube/view.ts";
 
 /** What a cluster asks of LXD or Incus. */
 export interface IncusNeeds {
-  readonly cluster: Seen<LxcClusterBody>;
+  readonly cluster: LxcClusterBody;
   /** Specs of its templates of machines. */
   readonly machines: readonly LxcMachineSpec[];
   /** Versions of Kubernetes that its machines have, or are to have. */
@@ -46,7 +44,7 @@ export async function incusNeeds(
     if (version !== undefined) versions.add(version);
   }
   return {
-    cluster: seenAs(lxcClusterView, own, MANAGEMENT),
+    cluster: lxcClusterView.schema.parse(own),
     machines: specs,
     versions: [...versions].toSorted(),
   };

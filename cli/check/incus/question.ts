@@ -12,6 +12,8 @@ export interface IncusQuestion {
   /** Further images, and the version that machines are to have next. */
   readonly images: readonly string[];
   readonly version: string | undefined;
+  /** Instances and trust entries that nothing here uses are looked for, too. */
+  readonly withLeftovers: boolean;
   readonly management: KubeReader;
   /** Objects are looked for there only; everywhere when left out. */
   readonly namespace: string | undefined;

@@ -29,8 +29,9 @@ export async function incusFindings(question: IncusQuestion, terminal: Terminal)
       ...certificateFindings(server, clock.now()),
       ...(await projectFindings(ask, question, facts)),
       ...(await imageFindings(ask, question, facts)),
-      ...(await leftoverFindings(client, question)),
-      await trustFinding(ask, question),
+      ...(question.withLeftovers
+        ? [...(await leftoverFindings(client, question)), await trustFinding(ask, question)]
+        : []),
     ];
   } catch (error) {
     if (!isKubeError(error)) throw error;
@@ -70,6 +71,9 @@ function certificateFindings({ certPem }: IncusServer, now: number): Finding[] {
   return [
     validityAt(facts, new Date(now)) === "valid"
       ? ok("client certificate", until)
-      : warning("client certificate", `${until}; replace it, or let capfn do it: docs/tasks/certificates.md`),
+      : warning(
+          "client certificate",
+          `${until}; replace it, or let capfn do it: annotate the Secret with capfn.dev/incus-identity=rotate`,
+        ),
   ];
 }

@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
 import { scopesOf } from "#cli/check/harvester.ts";
-import { missingFields } from "#cli/check/resource-types.ts";
+import { missingFields, typesFindings } from "#cli/check/resource-types.ts";
 import { grantCommands, missingRights, rightsText } from "#cli/check/rights.ts";
 import { topologyFinding } from "#cli/check/topology.ts";
 import type { KubeReviewer } from "#platform/kube/client.ts";
 import { KubeError } from "#platform/kube/errors.ts";
+import { customResourceDefinitions, lxcClusters } from "#platform/kube/resources.ts";
+import type { ResourceType } from "#platform/kube/resource.ts";
 
 const needs = {
   targetNamespace: "demo",
@@ -75,4 +77,23 @@ test("Cluster API without its feature gate stands in the way of a ClusterClass, 
   expect(needed).toMatchObject({ state: "failed", message: expect.stringContaining("ClusterTopology") });
   expect(needed.fix.join()).toContain("--feature-gates");
   expect(useful.state).toBe("warning");
+});
+
+test("missing resource types are told with the command for their hypervisor, or for each where none is installed", async () => {
+  const lacking = new KubeError({
+    reason: "notFound",
+    detail: "notServed",
+    dependency: "management",
+    message: "",
+  });
+  const get = (type: ResourceType) =>
+    type === customResourceDefinitions ? Promise.resolve(undefined) : Promise.reject(lacking);
+  const kubeadm = { ...lxcClusters, group: "bootstrap.cluster.x-k8s.io", plural: "kubeadmconfigtemplates" };
+  const onIncus = "capfn manifests crds admission --on incus | kubectl apply --server-side -f -";
+  expect((await typesFindings({ get }, [lxcClusters, kubeadm], ["incus"])).map(({ fix }) => fix)).toEqual([
+    [onIncus],
+    ["clusterctl init --control-plane kubeadm --bootstrap kubeadm"],
+  ]);
+  const [unknown] = await typesFindings({ get }, [lxcClusters], []);
+  expect(unknown?.fix).toEqual([onIncus.replace(" --on incus", ""), `# for LXD and Incus: ${onIncus}`]);
 });
