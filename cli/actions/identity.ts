@@ -1,5 +1,5 @@
 import { yamlOf } from "#cli/cluster-yaml/yaml.ts";
-import { FIELD_MANAGER, storeKubeconfig, writeKubeconfig, type Fate } from "#cli/identity/delivery.ts";
+import { FIELD_MANAGER, storeKubeconfig, writePrivateFile, type Fate } from "#cli/identity/delivery.ts";
 import { identityDocuments, tokenSecret, type IdentityWish } from "#cli/identity/documents.ts";
 import { accountToken, directServer, identityKubeconfig } from "#cli/identity/kubeconfig.ts";
 import { resourceTypeOf } from "#lab/control-plane/install-manifests.ts";
@@ -17,13 +17,13 @@ import type { Terminal } from "#platform/terminal.ts";
 export interface IdentityFlags extends ManagementChoice {
   readonly harvesterKubeconfig?: string;
   readonly server?: string;
-  readonly targetNamespace: string;
+  readonly targetNamespace?: string;
   readonly name: string;
   readonly ingredients: readonly string[];
   readonly cloudProvider?: boolean;
   readonly applyToManagement?: boolean;
   readonly namespace?: string;
-  readonly secret: string;
+  readonly secret?: string;
   readonly output?: string;
   readonly dryRun?: boolean;
 }
@@ -34,6 +34,8 @@ export interface IdentityFlags extends ManagementChoice {
  */
 export async function identity(flags: IdentityFlags, terminal: Terminal): Promise<void> {
   const { name, targetNamespace, ingredients, cloudProvider = false } = flags;
+  if (targetNamespace === undefined)
+    throw new Error("--target-namespace is missing; name the namespace on Harvester for the VMs");
   const wish: IdentityWish = { name, targetNamespace, ingredients, cloudProvider };
   const documents = identityDocuments(wish);
   if (flags.dryRun === true) {
@@ -52,7 +54,7 @@ export async function identity(flags: IdentityFlags, terminal: Terminal): Promis
   if (applyToManagement === true) await store(kubeconfig, flags, terminal);
   if (output === "-") terminal.print(kubeconfig.trimEnd());
   else if (output !== undefined)
-    terminal.say(`kubeconfig ${output}: ${await writeKubeconfig(output, kubeconfig)}`);
+    terminal.say(`kubeconfig ${output}: ${await writePrivateFile(output, kubeconfig)}`);
 }
 
 interface Making {
@@ -124,7 +126,7 @@ async function tryOut(kubeconfig: string, server: string, { clock }: Terminal): 
 }
 
 async function store(kubeconfig: string, flags: IdentityFlags, terminal: Terminal): Promise<void> {
-  const { secret: name, kubeconfig: path, context } = flags;
+  const { secret: name = "harvester-identity", kubeconfig: path, context } = flags;
   const choice = { kubeconfig: path, context };
   const namespace = flags.namespace ?? (await currentNamespace(choice, terminal));
   const management = await managementClient(choice, terminal);

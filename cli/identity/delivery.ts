@@ -3,7 +3,7 @@ import * as z from "zod";
 import { clusterctlMoveLabel } from "#api/names.ts";
 import { readableConfig } from "#platform/kube/readable-kubeconfig.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
-import type { NewObject } from "#platform/kube/resource.ts";
+import type { KubeObject, NewObject } from "#platform/kube/resource.ts";
 import { namespaces, secrets } from "#platform/kube/resources.ts";
 import { decodeText, readText } from "#platform/text.ts";
 
@@ -16,13 +16,13 @@ export const FIELD_MANAGER = "capfn-identity";
 const OWNER_ONLY = 0o600;
 
 /**
- * Writes the kubeconfig into a file for its owner alone.
+ * Writes credentials into a file for its owner alone.
  *
  * @throws Error when the file has something else in it: it may be somebody's own kubeconfig.
  */
-export async function writeKubeconfig(path: string, kubeconfig: string): Promise<Fate> {
+export async function writePrivateFile(path: string, text: string): Promise<Fate> {
   try {
-    await writeFile(path, kubeconfig, { mode: OWNER_ONLY, flag: "wx" });
+    await writeFile(path, text, { mode: OWNER_ONLY, flag: "wx" });
     return "created";
   } catch (error) {
     if (!(error instanceof Error && "code" in error && error.code === "EEXIST")) {
@@ -30,7 +30,7 @@ export async function writeKubeconfig(path: string, kubeconfig: string): Promise
       throw new Error(`--output ${path} cannot be written${code}; choose another file`, { cause: error });
     }
   }
-  if ((await readText(path)) !== kubeconfig)
+  if ((await readText(path)) !== text)
     throw new Error(`--output ${path} has something else in it; delete it, or choose another file`);
   await chmod(path, OWNER_ONLY);
   return "unchanged";
@@ -44,13 +44,11 @@ const typeSchema = z.looseObject({ type: z.string() });
 function identitySecretObject(
   at: { readonly namespace: string; readonly name: string },
   kubeconfig: string,
-  type = "Opaque",
 ): NewObject {
   return {
     apiVersion: "v1",
     kind: "Secret",
     metadata: { ...at, labels: { [clusterctlMoveLabel]: "" } },
-    type,
     data: { kubeconfig: encoded(kubeconfig) },
   };
 }
@@ -74,13 +72,21 @@ export async function storeKubeconfig(
     throw new Error(
       `Secret ${at.namespace}/${at.name} leads to ${there.server}, not to ${server ?? ""}; choose another name with --secret`,
     );
-  const namespace = { name: at.namespace };
+  await applySecret(management, identitySecretObject(at, kubeconfig), found);
+  return found === undefined ? "created" : "changed";
+}
+
+/** Puts a Secret in the place of the one that was found; creates its namespace if need be. */
+export async function applySecret(
+  management: Pick<KubeClient, "get" | "create" | "apply">,
+  secret: NewObject,
+  found: KubeObject | undefined,
+): Promise<void> {
+  const namespace = { name: secret.metadata.namespace ?? "" };
   if (found === undefined && (await management.get(namespaces, namespace)) === undefined)
     await management.create(namespaces, { apiVersion: "v1", kind: "Namespace", metadata: namespace });
-  const options = { fieldManager: FIELD_MANAGER, force: true };
-  const type = typeSchema.safeParse(found).data?.type;
-  await management.apply(secrets, identitySecretObject(at, kubeconfig, type), options);
-  return found === undefined ? "created" : "changed";
+  const type = typeSchema.safeParse(found).data?.type ?? "Opaque";
+  await management.apply(secrets, { ...secret, type }, { fieldManager: FIELD_MANAGER, force: true });
 }
 
 function encoded(text: string): string {

@@ -63,13 +63,18 @@ export function createIncusClient(endpoint: IncusEndpoint): IncusClient {
         reason: "unfit",
       });
     },
-    trust: async ({ certPem, name, type, restricted, projects }) => {
-      const certificate = certPem.replaceAll(/-----[^-]+-----|\s/g, "");
-      await ask("POST", "/1.0/certificates", { certificate, name, type, restricted, projects });
+    trust: async (entry) => {
+      await ask("POST", "/1.0/certificates", trustRequest(entry));
     },
     distrust: async (fingerprint) =>
       (await unlessStatus(ask("DELETE", `/1.0/certificates/${fingerprint}`), [404])) !== undefined,
   };
+}
+
+/** What the server is sent to make the entry. */
+export function trustRequest({ certPem, name, type, restricted, projects }: NewTrust): object {
+  const certificate = certPem.replaceAll(/-----[^-]+-----|\s/g, "");
+  return { certificate, name, type, restricted, projects };
 }
 
 interface Call {

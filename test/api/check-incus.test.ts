@@ -1,10 +1,11 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parse } from "yaml";
 import { recordRequests } from "#lab/incus/daemon-record.ts";
 import { identitySecret, projectWithIdentity } from "#lab/incus/lxd-identity.ts";
 import { startLxdLab, type LxdLab } from "#lab/incus/lxd-lab.ts";
@@ -23,10 +24,10 @@ import { commandHere } from "#test/support/command-here.ts";
 import { clientOf, kubeconfigOf, newNamespace, sharedManagement } from "#test/support/control-planes.ts";
 
 const here = await lxdLabHere();
-if ("missing" in here) console.warn(`capfn check is not tried on a real LXD: ${here.missing}`);
+if ("missing" in here) console.warn(`commands are not tried on a real LXD: ${here.missing}`);
 const PROJECT = "check";
 
-describe.skipIf("missing" in here)("capfn check on a real LXD", () => {
+describe.skipIf("missing" in here)("commands on a real LXD", () => {
   const management = clientOf(sharedManagement());
   const stack = new AsyncDisposableStack();
   let lab: LxdLab;
@@ -117,7 +118,9 @@ describe.skipIf("missing" in here)("capfn check on a real LXD", () => {
     const [, settings = ""] = /lxc project set check (.*?) +#/.exec(stdout) ?? [];
     expect(settings).toContain("restricted.devices.disk=allow");
     const wanted = Object.fromEntries(settings.split(" ").map((each) => each.split(/=(.*)/).slice(0, 2)));
-    await lab.call("PATCH", `/projects/${PROJECT}`, { config: wanted });
+    // PATCH would drop all other settings, and with them every restriction.
+    const before = (await lab.call("GET", `/projects/${PROJECT}`)) as { config: object };
+    await lab.call("PUT", `/projects/${PROJECT}`, { config: { ...before.config, ...wanted } });
     await lab.call("POST", `/instances${at}`, instance);
     await lab.call("POST", `/profiles${at}`, { name: "fast" });
     expect(await check()).toMatchObject({ code: 0 });
@@ -145,6 +148,107 @@ describe.skipIf("missing" in here)("capfn check on a real LXD", () => {
       metadata: { namespace, name: "lab-1" },
     });
     expect((await check()).stdout).not.toContain(command);
+  });
+
+  const capfn = (...args: string[]) => commandHere(...args, "--kubeconfig", join(folder, "kubeconfig"));
+
+  test("generate --apply refuses a cluster that could not come up, and applies nothing", async () => {
+    const generate = (secret: string) =>
+      capfn(
+        ...`generate --on incus --apply --name new --namespace ${namespace} --identity-secret ${secret}`.split(
+          " ",
+        ),
+        ..."--image absent --profiles default,slow --load-balancer external=10.0.0.1 --privileged".split(" "),
+      );
+    const { code, stderr } = await generate("incus");
+    expect(code).toBe(1);
+    expect(stderr).toContain("nothing was applied");
+    expect(stderr).toMatch(/FAILED +profile slow: there is none/);
+    expect(stderr).toMatch(/FAILED +image absent: the server has none/);
+    expect(stderr).toContain("restricted.containers.privilege=allow");
+    expect((await generate("none")).stderr).toMatch(/there is none\n +capfn identity --on incus/);
+    expect(await management.get(clusters, { namespace, name: "new" })).toBeUndefined();
+  });
+
+  test("diagnose asks cloud-init in the machine's own instance, and shows nothing of the bootstrap data", async () => {
+    const own = { namespace, name: "lab-1" };
+    const machine = await management.get(machines, own);
+    const labels = { "cluster.x-k8s.io/cluster-name": "lab" };
+    await management.mergePatch(lxcMachines, own, { metadata: { labels, ...(machine && ownedBy(machine)) } });
+    await management.create(secrets, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { namespace, name: "none" },
+      stringData: { value: "token: swordfish99\n" },
+    });
+    await lab.call("DELETE", `/instances/lab-1${at}`);
+    const config = {
+      "user.capfn-owner": "other",
+      "user.cluster-name": "lab",
+      "user.cluster-namespace": namespace,
+    };
+    await lab.call("POST", `/instances${at}`, {
+      name: "lab-1",
+      source: { type: "image", alias: "tiny" },
+      config,
+    });
+    await lab.call("PUT", `/instances/lab-1/state${at}`, { action: "start" });
+    const inside = (script: string) =>
+      lab.call("POST", `/instances/lab-1/exec${at}`, { command: ["/bin/sh", "-c", script] });
+    const cloudInit = "#!/bin/sh\necho status: error; echo errors:; echo - no join with swordfish99";
+    await inside(`echo '${cloudInit}' > /bin/cloud-init; chmod +x /bin/cloud-init`);
+    const foreign = await capfn("diagnose", `lxcmachine/${namespace}/lab-1`);
+    expect(foreign.stdout).toMatch(/^InstanceNameTaken: [^]*guest +not asked/);
+
+    const uid = (await management.get(lxcMachines, own))?.metadata.uid;
+    await lab.call("PATCH", `/instances/lab-1${at}`, { config: { "user.capfn-owner": uid } });
+    const status = { initialization: { provisioned: true } };
+    await management.mergePatch(lxcMachines, own, { status }, { subresource: "status" });
+    const { stdout, stderr } = await capfn("diagnose", `machine/${namespace}/lab-1`);
+    expect(stderr).toBe("");
+    expect(stdout).toMatch(/^GuestBootFailed: cloud-init of the guest says error: no join with \[redacted\]/);
+    expect(stdout).toMatch(/instance +Running/);
+    expect(stdout).not.toContain("swordfish99");
+  });
+
+  const identity = (...more: string[]) => capfn("identity", "--on", "incus", "--socket", lab.socket, ...more);
+  const entriesOf = async (name: string) =>
+    ((await lab.call("GET", "/certificates?recursion=1")) as { name: string; fingerprint: string }[]).filter(
+      (entry) => entry.name === name,
+    );
+
+  test("identity makes a Secret that works for one project, keeps it while it does, and replaces no other", async () => {
+    const flags = ["--apply-to-management", "-n", `${namespace}-new`, "--project"];
+    const made = await identity(...flags, PROJECT);
+    expect(made).toMatchObject({ code: 0, stdout: "", stderr: expect.stringMatching(/: created\n$/) });
+    expect(made.stderr).not.toContain("warning");
+    const entries = await entriesOf("capfn");
+    expect(entries).toMatchObject([{ restricted: true, projects: [PROJECT] }]);
+    const checked = await capfn("check", "--identity-secret", `${namespace}-new/incus-identity`);
+    expect(checked.stdout).toMatch(/ok +project check\n/);
+    expect((await identity(...flags, PROJECT)).stderr).toMatch(/: unchanged\n$/);
+    const other = await identity(...flags, "default");
+    expect(other.stderr).toMatch(/project default is not restricted[^]*leads to project check of/);
+    expect(await entriesOf("capfn")).toEqual(entries);
+    await lab.call("DELETE", `/certificates/${entries[0]?.fingerprint ?? ""}`);
+    expect((await identity(...flags, PROJECT)).stderr).toMatch(/: changed\n$/);
+    for (const { fingerprint } of await entriesOf("capfn"))
+      await lab.call("DELETE", `/certificates/${fingerprint}`);
+  });
+
+  test("identity writes the Secret into a private file, and leaves no trust behind when it fails", async () => {
+    const file = join(folder, "identity.yaml");
+    const flags = ["--name", "filed", "--output", file, "--project"];
+    expect((await identity(...flags, "nope")).stderr).toContain("the server has no project nope");
+    const elsewhere = await identity(...flags, PROJECT, "--server", images.replace("http", "https"));
+    expect(elsewhere.stderr).toContain("does not answer from here");
+    expect(await identity(...flags, PROJECT)).toMatchObject({ code: 0, stdout: "" });
+    expect((await stat(file)).mode & 0o777).toBe(0o600);
+    expect(parse(await readFile(file, "utf8"))).toMatchObject({ data: { server: btoa(lab.url) } });
+    expect((await identity(...flags, PROJECT)).stderr).toContain("has something else in it");
+    const entries = await entriesOf("filed");
+    expect(entries).toHaveLength(1);
+    await lab.call("DELETE", `/certificates/${entries[0]?.fingerprint ?? ""}`);
   });
 
   test("finds trust entries that no Secret uses, where the identity may see them [check 306]", async () => {

@@ -2,9 +2,10 @@ import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { writeKubeconfig } from "#cli/identity/delivery.ts";
+import { writePrivateFile } from "#cli/identity/delivery.ts";
 import { identityDocuments } from "#cli/identity/documents.ts";
 import { directServer } from "#cli/identity/kubeconfig.ts";
+import { commandHere } from "#test/support/command-here.ts";
 
 test.each([
   ["https://10.0.0.5:6443", "https://10.0.0.5:6443"],
@@ -19,11 +20,11 @@ test("a file gets the kubeconfig for its owner alone, and somebody's own file st
   const folder = await mkdtemp(join(tmpdir(), "capfn-identity-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const path = join(folder, "identity.yaml");
-  expect(await writeKubeconfig(path, "a: 1\n")).toBe("created");
+  expect(await writePrivateFile(path, "a: 1\n")).toBe("created");
   expect((await stat(path)).mode & 0o777).toBe(0o600);
-  expect(await writeKubeconfig(path, "a: 1\n")).toBe("unchanged");
+  expect(await writePrivateFile(path, "a: 1\n")).toBe("unchanged");
   await writeFile(path, "mine\n");
-  await expect(writeKubeconfig(path, "a: 1\n")).rejects.toThrow(/something else in it; delete it/);
+  await expect(writePrivateFile(path, "a: 1\n")).rejects.toThrow(/something else in it; delete it/);
   expect(await readFile(path, "utf8")).toBe("mine\n");
 });
 
@@ -36,4 +37,20 @@ test("two identities share roles and have bindings of their own", () => {
       .map(({ metadata }) => metadata.name);
   expect(names(/Role$/, "a")).toEqual(names(/Role$/, "b"));
   expect(names(/Binding$/, "a").filter((name) => names(/Binding$/, "b").includes(name))).toEqual([]);
+});
+
+test.each([
+  ["--project demo", "--project says nothing without --on incus"],
+  ["--dry-run", "--target-namespace is missing"],
+  [
+    "--on incus --socket absent --project demo --output - --dry-run",
+    "--dry-run says nothing with --on incus",
+  ],
+  ["--on incus --socket absent --output -", "--project is missing"],
+  ["--on incus --socket absent --project demo", "say where to write the Secret"],
+  ["--on incus --socket absent --project demo --output - --server lab:8443", "write https://<host>:8443"],
+  ["--on incus --socket absent --project demo --output -", "no LXD or Incus answers you at absent"],
+])("identity %s says what to change", async (flags, said) => {
+  const { code, stdout, stderr } = await commandHere("identity", ...flags.split(" "));
+  expect({ code, stdout, stderr }).toEqual({ code: 1, stdout: "", stderr: expect.stringContaining(said) });
 });
