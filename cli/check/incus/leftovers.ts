@@ -9,6 +9,7 @@ import type { KubeReader } from "#platform/kube/client.ts";
 import { isKubeError } from "#platform/kube/errors.ts";
 import { incusInstances, lxcClusters, lxcMachines, secrets } from "#platform/kube/resources.ts";
 import { MANAGEMENT } from "#platform/kube/view.ts";
+import { decodeText, plainPem } from "#platform/text.ts";
 import { factsOf, readCertificate } from "#platform/x509/certificate.ts";
 
 const { ok, warning } = judgeOf("incus");
@@ -72,7 +73,7 @@ export async function trustFinding(
       return unseen("the identity sees its own entry only; on the server: lxc config trust list");
     for await (const secret of management.list(secrets, { namespace, fieldSelector: "type=Opaque" })) {
       const text = identitySchema.safeParse(secret).data?.data["client-crt"];
-      const certificate = text && readCertificate(Buffer.from(text, "base64").toString("utf8"));
+      const certificate = text && readCertificate(plainPem(decodeText(Buffer.from(text, "base64"))));
       if (certificate) used.add(factsOf(certificate).fingerprint);
     }
     const left = entries.filter(
