@@ -1957,13 +1957,6 @@ rules:
   - apiGroups:
       - ""
     resources:
-      - configmaps
-    verbs:
-      - list
-      - watch
-  - apiGroups:
-      - ""
-    resources:
       - events
     verbs:
       - create
@@ -2031,28 +2024,6 @@ rules:
       - lxcmachinetemplates/status
     verbs:
       - patch
-  - apiGroups:
-      - ipam.cluster.x-k8s.io
-    resources:
-      - ipaddressclaims
-    verbs:
-      - get
-      - list
-      - watch
-      - patch
-  - apiGroups:
-      - ipam.cluster.x-k8s.io
-    resources:
-      - ipaddressclaims/status
-    verbs:
-      - patch
-  - apiGroups:
-      - ipam.cluster.x-k8s.io
-    resources:
-      - ipaddresses
-    verbs:
-      - list
-      - watch
 ---
 kind: ClusterRole
 metadata:
@@ -2063,13 +2034,6 @@ metadata:
     cluster.x-k8s.io/provider: infrastructure-harvester
 apiVersion: rbac.authorization.k8s.io/v1
 rules:
-  - apiGroups:
-      - ""
-    resources:
-      - configmaps
-    verbs:
-      - get
-      - patch
   - apiGroups:
       - ""
     resources:
@@ -2184,37 +2148,6 @@ rules:
       - get
       - list
       - patch
-  - apiGroups:
-      - ipam.cluster.x-k8s.io
-    resources:
-      - ipaddressclaims
-    verbs:
-      - get
-      - list
-      - create
-      - patch
-      - delete
-  - apiGroups:
-      - ipam.cluster.x-k8s.io
-    resources:
-      - ipaddressclaims/finalizers
-    verbs:
-      - update
-  - apiGroups:
-      - ipam.cluster.x-k8s.io
-    resources:
-      - ipaddressclaims/status
-    verbs:
-      - patch
-  - apiGroups:
-      - ipam.cluster.x-k8s.io
-    resources:
-      - ipaddresses
-    verbs:
-      - get
-      - create
-      - patch
-      - delete
   - apiGroups:
       - management.cattle.io
     resources:

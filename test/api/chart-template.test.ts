@@ -10,7 +10,14 @@ import { deployTool, runTool } from "#test/support/deploy-tools.ts";
 import { dryRun } from "#test/support/dry-run.ts";
 import { ownCrds } from "#test/support/global-setup.ts";
 import { writeKubeSchemas } from "#test/support/kube-schemas.ts";
-import { called, namedBy, NAMESPACE, renderedChart, unmounted } from "#test/support/rendered-chart.ts";
+import {
+  called,
+  namedBy,
+  NAMESPACE,
+  podsOf,
+  renderedChart,
+  unmounted,
+} from "#test/support/rendered-chart.ts";
 import { runnerCrds } from "#test/support/runner-crds.ts";
 
 const repository = join(import.meta.dirname, "../..");
@@ -52,6 +59,7 @@ const combinations: Readonly<Record<string, object>> = {
   defaults: {},
   "runner knative": { runner: "knative" },
   "runner keda": { runner: "keda" },
+  "LXD and Incus alone": { hypervisors: { harvester: false, incus: true } },
   "a standby": { replicas: 2 },
   "the page": { view: { enabled: true }, watchNamespaces: ["demo"] },
   "the page, knative": { runner: "knative", view: { enabled: true } },
@@ -179,6 +187,44 @@ test("of CAPHV's values webhooks.enabled is for the rules of admission, clusterC
     await readFile(join(repository, "manifests/clusterctl/clusterclass-harvester-rke2.yaml"), "utf8"),
   );
   expect(own?.["spec"]).toEqual(plain.find(({ kind }) => kind === "ClusterClass")?.["spec"]);
+});
+
+describe("the chart's hypervisors", () => {
+  /** Names of kinds, rules of admission, accounts and pods, and the resources that roles grant in the whole cluster. */
+  const installed = async (harvester: boolean, incus: boolean) => {
+    const more = { runner: "keda", safetyNet: { enabled: true }, view: { enabled: true } };
+    const objects = kubeObjectManifests(await renderedChart({ hypervisors: { harvester, incus }, ...more }));
+    const there = new Set(objects.map(called));
+    expect(objects.flatMap(namedBy).filter((each) => !there.has(each))).toEqual([]);
+    const granted = objects
+      .filter(({ kind }) => kind === "ClusterRole")
+      .flatMap((role) => role["rules"] as { resources?: string[] }[])
+      .flatMap(({ resources = [] }) => resources);
+    const on = objects.flatMap(podsOf).flatMap(({ containers }) => containers.flatMap(({ args }) => args));
+    return {
+      all: new Set([...objects.map(({ metadata }) => metadata.name), ...granted]),
+      on: [...new Set(on.filter((each) => each.startsWith("--on=")))],
+    };
+  };
+
+  test("install and grant nothing of the one that is off, and all of both when both are on", async () => {
+    const harvester = await installed(true, false);
+    const incus = await installed(false, true);
+    const both = await installed(true, true);
+    const ofHarvester = /harvester|ipaddress|configmaps|capfn-(vm|ip|pool|claim|address)-/;
+    expect([...incus.all].filter((each) => ofHarvester.test(each))).toEqual([]);
+    expect([...harvester.all].filter((each) => /lxc|incus|capfn-(instance|balancer)-/.test(each))).toEqual(
+      [],
+    );
+    const needed = [
+      "lxcmachines.infrastructure.cluster.x-k8s.io",
+      "lxcmachines/status",
+      "capfn-instance-create",
+    ];
+    expect([...incus.all]).toEqual(expect.arrayContaining(needed));
+    expect(both.all).toEqual(harvester.all.union(incus.all));
+    expect([incus.on, both.on]).toEqual([["--on=incus"], ["--on=harvester", "--on=incus"]]);
+  });
 });
 
 describe.each(["in-process", "knative", "keda"])("with the runner %s", (runner) => {

@@ -29,6 +29,7 @@ metadata:
     app.kubernetes.io/managed-by: {{ $.Release.Service }}
     helm.sh/chart: {{ printf "%s-%s" $.Chart.Name $.Chart.Version }}
 rules:
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ""
     resources:
@@ -36,6 +37,7 @@ rules:
     verbs:
       - list
       - watch
+  {{- end }}
   - apiGroups:
       - ""
     resources:
@@ -152,6 +154,7 @@ rules:
     verbs:
       - patch
   {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -161,12 +164,16 @@ rules:
       - list
       - watch
       - patch
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
       - ipaddressclaims/status
     verbs:
       - patch
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -174,6 +181,7 @@ rules:
     verbs:
       - list
       - watch
+  {{- end }}
 {{- end }}
 {{- range $each := include "capfn.scopes" $ | fromJsonArray }}
 ---
@@ -407,6 +415,7 @@ metadata:
     app.kubernetes.io/managed-by: {{ $.Release.Service }}
     helm.sh/chart: {{ printf "%s-%s" $.Chart.Name $.Chart.Version }}
 rules:
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ""
     resources:
@@ -414,6 +423,7 @@ rules:
     verbs:
       - get
       - patch
+  {{- end }}
   - apiGroups:
       - ""
     resources:
@@ -596,6 +606,7 @@ rules:
     verbs:
       - update
   {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -606,18 +617,24 @@ rules:
       - create
       - patch
       - delete
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
       - ipaddressclaims/finalizers
     verbs:
       - update
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
       - ipaddressclaims/status
     verbs:
       - patch
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -627,6 +644,7 @@ rules:
       - create
       - patch
       - delete
+  {{- end }}
   - apiGroups:
       - management.cattle.io
     resources:

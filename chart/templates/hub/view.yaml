@@ -89,6 +89,7 @@ rules:
       - list
       - watch
   {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -97,6 +98,7 @@ rules:
       - get
       - list
       - watch
+  {{- end }}
 {{- end }}
 {{- end }}
 {{- if $.Values.view.enabled }}

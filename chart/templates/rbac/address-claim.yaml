@@ -47,6 +47,7 @@ rules:
     verbs:
       - update
   {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -56,6 +57,7 @@ rules:
       - create
       - patch
       - delete
+  {{- end }}
   - apiGroups:
       - ""
     resources:

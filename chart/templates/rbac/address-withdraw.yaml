@@ -44,6 +44,7 @@ rules:
       - clusters
     verbs:
       - get
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -51,6 +52,7 @@ rules:
     verbs:
       - patch
       - delete
+  {{- end }}
   - apiGroups:
       - ""
     resources:

@@ -39,12 +39,14 @@ rules:
     verbs:
       - patch
   {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
       - ipaddressclaims
     verbs:
       - list
+  {{- end }}
   - apiGroups:
       - ""
     resources:

@@ -30,6 +30,7 @@ metadata:
     app.kubernetes.io/managed-by: {{ $.Release.Service }}
     helm.sh/chart: {{ printf "%s-%s" $.Chart.Name $.Chart.Version }}
 rules:
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -37,12 +38,15 @@ rules:
     verbs:
       - get
       - patch
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
       - ipaddressclaims/status
     verbs:
       - patch
+  {{- end }}
   {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - capfn.dev
@@ -51,6 +55,7 @@ rules:
     verbs:
       - get
   {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -59,6 +64,7 @@ rules:
       - get
       - patch
       - delete
+  {{- end }}
   - apiGroups:
       - cluster.x-k8s.io
     resources:

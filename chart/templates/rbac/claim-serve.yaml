@@ -30,6 +30,7 @@ metadata:
     app.kubernetes.io/managed-by: {{ $.Release.Service }}
     helm.sh/chart: {{ printf "%s-%s" $.Chart.Name $.Chart.Version }}
 rules:
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -37,12 +38,16 @@ rules:
       - ipaddressclaims/status
     verbs:
       - patch
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
       - ipaddressclaims/finalizers
     verbs:
       - update
+  {{- end }}
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -51,6 +56,7 @@ rules:
       - get
       - create
       - patch
+  {{- end }}
   {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - capfn.dev

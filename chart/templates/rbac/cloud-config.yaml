@@ -53,6 +53,7 @@ rules:
       - clusters
     verbs:
       - get
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ""
     resources:
@@ -60,6 +61,7 @@ rules:
     verbs:
       - get
       - patch
+  {{- end }}
   - apiGroups:
       - ""
     resources:

@@ -62,6 +62,7 @@ rules:
       - clusters
     verbs:
       - get
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ""
     resources:
@@ -69,6 +70,7 @@ rules:
     verbs:
       - get
       - patch
+  {{- end }}
   - apiGroups:
       - ""
     resources:

@@ -45,6 +45,7 @@ rules:
       - clusters
     verbs:
       - get
+  {{- if $.Values.hypervisors.harvester }}
   - apiGroups:
       - ipam.cluster.x-k8s.io
     resources:
@@ -52,6 +53,7 @@ rules:
     verbs:
       - get
       - patch
+  {{- end }}
   - apiGroups:
       - ""
     resources:

@@ -12,6 +12,7 @@ interface ClassSpec {
     readonly required: boolean;
     readonly schema: { readonly openAPIV3Schema: { readonly default?: unknown } };
   }[];
+  readonly patches: readonly { readonly name: string; readonly enabledIf?: string }[];
   readonly controlPlane: { readonly healthCheck: object };
   readonly workers: { readonly machineDeployments: readonly { readonly healthCheck: object }[] };
 }
@@ -33,6 +34,17 @@ describe.each(classNames)("the ClusterClass %s", (name) => {
       ["coreDNSImageTag", ""],
       ["privileged", true],
     ]);
+  });
+
+  it("tells the kubelet of an unprivileged container that it runs in a user namespace [check 287]", () => {
+    const patches = spec.patches.filter((patch) =>
+      JSON.stringify(patch).includes("KubeletInUserNamespace: true"),
+    );
+    expect(patches.map((patch) => patch.name)).toEqual([
+      "controlPlaneConfigureUnprivileged",
+      "workerConfigureUnprivileged",
+    ]);
+    for (const { enabledIf } of patches) expect(enabledIf).toContain("not .privileged");
   });
 
   it("replaces no machine when most of them are unhealthy at once [check 289]", () => {
@@ -81,7 +93,8 @@ describe("the components of the provider incus", () => {
     expect(kinds.map(({ metadata }) => metadata.name)).toContain(
       "lxcmachines.infrastructure.cluster.x-k8s.io",
     );
-    expect(text("infrastructure-components.yaml")).not.toMatch(/^ +- "?harvester\w+/m);
+    expect(text("infrastructure-components.yaml")).not.toMatch(/^ +- "?(harvester|ipaddress)\w+/m);
+    expect(JSON.stringify(objects.filter(({ kind }) => kind === "ClusterRole"))).not.toContain("configmaps");
     expect(kinds.map(({ metadata }) => metadata.name).join()).not.toContain("harvester");
     const [hub] = objects.filter(({ kind }) => kind === "Deployment");
     expect(JSON.stringify(hub)).toContain('"--on=incus"');
