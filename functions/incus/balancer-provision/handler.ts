@@ -40,6 +40,7 @@ export async function provisionBalancer(view: BalancerView, deps: Deps): Promise
         const made = await runBalancer(view, deps);
         if (made === "beingMade") return requeueAfter(SOON_MS, "the load balancer is still being made");
         if (made === "taken") return taken(view);
+        if (made === "addressTaken") return addressTaken(view);
         // The instance is no target: that it has appeared would end the wait. Its start changes the inputs.
         return waitFor([], { timeoutMs: UNHEARD_MS, reason: "the load balancer starts" });
       } catch (error) {
@@ -59,6 +60,13 @@ export async function provisionBalancer(view: BalancerView, deps: Deps): Promise
 function taken({ object }: BalancerView): Outcome {
   const message = `instance ${balancerName(object)} exists and is not the load balancer of this cluster; delete it if nobody needs it`;
   return failed(lxcClusterReasons.LoadBalancerNameTaken, message);
+}
+
+/** Nothing tells when the address is free again. */
+function addressTaken({ object }: BalancerView): Outcome {
+  const host = object.spec.controlPlaneEndpoint?.host ?? "";
+  const message = `load balancer ${balancerName(object)} cannot start: another instance has its address ${host}, such as a former load balancer that was renamed; delete that instance, or give it another address`;
+  return refused(lxcClusterReasons.LoadBalancerProvisioningFailed, message);
 }
 
 /** Our finalizer, before anything is made outside. Returns the version the object has then. */

@@ -7,10 +7,14 @@ import { balancerSource } from "#functions/incus/image-source.ts";
 import { identitySecretOf } from "#functions/incus/machine-scope.ts";
 import { ensureCreated, isStillWanted } from "#functions/incus/unstarted-instance.ts";
 import type { Instances, NewInstance } from "#platform/incus/instances.ts";
+import { isKubeError } from "#platform/kube/errors.ts";
 import { lxcClusters } from "#platform/kube/resources.ts";
 
 /** Makes the load balancer's instance unless there is one, at the endpoint's address if that is known, and starts it. */
-export async function runBalancer(view: BalancerView, deps: Deps): Promise<"runs" | "taken" | "beingMade"> {
+export async function runBalancer(
+  view: BalancerView,
+  deps: Deps,
+): Promise<"runs" | "taken" | "addressTaken" | "beingMade"> {
   const { object: own, related } = view;
   const identity = identitySecretOf(own);
   if (identity === undefined) return "runs";
@@ -29,7 +33,7 @@ export async function runBalancer(view: BalancerView, deps: Deps): Promise<"runs
     if (state !== "created") return state === "started" ? "runs" : state;
     if (isOci(own)) await addOciFiles(instances, name);
   }
-  if (isIPv4(host)) await pin(instances, name, host);
+  if (isIPv4(host) && !(await pin(instances, name, host))) return "addressTaken";
   await instances.start(name);
   return "runs";
 }
@@ -47,13 +51,22 @@ function manifest({ object: own, related }: BalancerView): NewInstance {
   };
 }
 
-/** Has the network give the instance this address from now on. Only one that the server manages can; elsewhere the address is for others to keep. */
-async function pin(instances: Instances, name: string, address: string): Promise<void> {
+/**
+ * Has the network give the instance this address from now on. Only one that the server manages can; elsewhere the address is for others to keep. False: another
+ * instance has it.
+ */
+async function pin(instances: Instances, name: string, address: string): Promise<boolean> {
   const found = await instances.get(name);
   const nic = Object.entries(found?.expandedDevices ?? {}).find(
     ([, device]) => device["type"] === "nic" && device["network"] !== undefined,
   );
-  if (found === undefined || nic === undefined || nic[1]["ipv4.address"] === address) return;
+  if (found === undefined || nic === undefined || nic[1]["ipv4.address"] === address) return true;
   const [device, settings] = nic;
-  await instances.changeDevices(found, { [device]: { ...settings, "ipv4.address": address } });
+  try {
+    await instances.changeDevices(found, { [device]: { ...settings, "ipv4.address": address } });
+    return true;
+  } catch (error) {
+    if (isKubeError(error, "alreadyExists")) return false;
+    throw error;
+  }
 }
