@@ -3,15 +3,20 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Operator } from "#events/start.ts";
 import type { StepFunction } from "#functions/contract/function.ts";
 import { balancerConfigure } from "#functions/incus/balancer-configure/function.ts";
+import { configMapLedger } from "#events/sources/config-map-ledger.ts";
+import { installManifests } from "#lab/control-plane/install-manifests.ts";
+import { functionsOn } from "#operator/functions.ts";
+import { incusHub, incusRights, notingRights } from "#test/support/incus-rights.ts";
 import { incusIdentityFinalizer } from "#api/names.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
+import type { ResourceType } from "#platform/kube/resource.ts";
 import { events, lxcClusters, lxcMachines, namespaces, secrets } from "#platform/kube/resources.ts";
 import { connectionTo, sharedManagement } from "#test/support/control-planes.ts";
 import { identityOf, identitySecret, projectWithIdentity } from "#lab/incus/lxd-identity.ts";
 import { startLxdLab, type LxdLab } from "#lab/incus/lxd-lab.ts";
 import { lxdLabHere } from "#lab/incus/lxd-packages.ts";
 import { accepts, lxcFunctions, playedCore } from "#test/support/lxc-clusters.ts";
-import { deleteInstance, instancesOn, PROJECT } from "#test/e2e/incus/stage.ts";
+import { deleteInstance, instancesOn, PROJECT, renameInstance } from "#test/e2e/incus/stage.ts";
 import { operatorWith } from "#test/support/operator-with.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { incusConnection } from "#platform/kube/view.ts";
@@ -23,6 +28,10 @@ const namespace = "incus-cluster";
 /** Of the server, for the API. */
 const PORT = 16_443;
 
+/** Has haproxy run under a master process, and `systemctl` do no more than signal it. */
+const AS_ON_DEBIAN = `haproxy -W -D -f /etc/haproxy/haproxy.cfg -p /run/haproxy.pid -sf $(pidof haproxy)
+echo 'kill -USR2 $(cat /run/haproxy.pid)' > /bin/systemctl`;
+
 interface Trusted {
   readonly certificate: string;
   readonly fingerprint: string;
@@ -32,6 +41,10 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
   let lab: LxdLab;
   let client: KubeClient;
   let operator: Operator;
+  /** With the account of an installation for LXD and Incus alone. */
+  let asHub: () => KubeClient;
+  /** Requests that this account was refused, or that a function's own would be. */
+  const forbidden = new Set<string>();
   const asked: string[] = [];
   /** A change of the load balancer lasts until this resolves. */
   let gate = Promise.resolve();
@@ -47,9 +60,31 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
     await client.create(namespaces, { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
     const identity = await projectWithIdentity(lab, PROJECT);
     await client.create(secrets, identitySecret(identity, { namespace, name: "incus" }));
+    await installManifests(client, incusRights(), clock);
+    const { token } = await client.requestToken(incusHub, { expirationSeconds: 7_200 });
+    asHub = () =>
+      createKubeClient(
+        { ...connectionTo(sharedManagement(), "capfn", "management"), token },
+        {
+          clock,
+          onRequest: ({ status, verb, resource }) => {
+            if (status === 403) forbidden.add(`hub: ${verb} ${resource}`);
+          },
+        },
+      );
+    // The API server learns of new rights a moment later.
+    const probe = asHub();
+    const mayAct = () =>
+      probe.get(lxcMachines, at("none")).then(
+        () => true,
+        () => false,
+      );
+    while (!(await mayAct())) await sleep(clock, 50);
+    probe.close();
+    forbidden.clear();
     operator = await operatorWith({
-      management: createKubeClient(connectionTo(sharedManagement(), "capfn", "management"), { clock }),
-      functions: lxcFunctions.map((fn) => (fn === balancerConfigure ? gated : fn)),
+      management: asHub(),
+      functions: lxcFunctions.map((fn) => notingRights(fn === balancerConfigure ? gated : fn, forbidden)),
       namespace,
       onIncusRequest: ({ connection, verb, resource }) => {
         // The server of the cluster "dead" is tried every ten seconds, whatever happens on this one.
@@ -66,8 +101,9 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
   const at = (name: string) => ({ namespace, name });
   const { allowMachines, makeCluster, makeMachine, remove, statusOf } = playedCore(() => client, namespace);
   const reasonOf = async (name: string) =>
-    (await statusOf(lxcMachines, name)).conditions?.find(({ type }) => type === "InstanceProvisioned")
-      ?.reason;
+    (await conditionOf(lxcMachines, name, "InstanceProvisioned"))?.reason;
+  const conditionOf = async (of: ResourceType, name: string, wanted: string) =>
+    (await statusOf(of, name)).conditions?.find(({ type }) => type === wanted);
   const addressOf = async (name: string) =>
     (await statusOf(lxcMachines, name)).addresses?.find(
       ({ type, address }) => type === "InternalIP" && isIPv4(address),
@@ -115,8 +151,7 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
     await client.create(secrets, { apiVersion: "v1", kind: "Secret", metadata, data: { ...data, server } });
     await makeCluster("dead", "dead");
     await makeCluster("lost", "nowhere");
-    const reason = async (name: string) =>
-      (await statusOf(lxcClusters, name)).conditions?.find(({ type }) => type === "ServerConnected")?.reason;
+    const reason = async (name: string) => (await conditionOf(lxcClusters, name, "ServerConnected"))?.reason;
     await expect.poll(() => reason("dead")).toBe("Unreachable");
     await expect.poll(() => reason("lost")).toBe("SecretNotFound");
   });
@@ -181,6 +216,36 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
     await deleteInstance({ server: lab }, name);
     await expect.poll(() => accepts(host, 6443)).toBe(true);
     await expect.poll(() => accepts(serverHost(), PORT)).toBe(true);
+  });
+
+  test("says that a load balancer that was renamed by hand holds the address, and gets a new one when that is deleted", async () => {
+    const [name, host] = [await balancer(), await endpoint()];
+    await renameInstance({ server: lab }, name, "kept");
+    const told = () => conditionOf(lxcClusters, "demo", "LoadBalancerAvailable");
+    await expect
+      .poll(async () => (await told())?.message)
+      .toContain(`another instance has its address ${host}`);
+    await deleteInstance({ server: lab }, "kept");
+    await expect.poll(() => accepts(host, 6443)).toBe(true);
+    expect(await endpoint()).toBe(host);
+  });
+
+  test("says on a machine that its image server is away, or that the project forbids a setting, and tries again [check 247]", async () => {
+    // In the daemon's own network nothing listens there.
+    const image = { name: "tiny", protocol: "simplestreams", server: "https://127.0.0.1:1" };
+    await makeMachine("w-away", {}, undefined, { image });
+    await makeMachine("w-disk", {}, undefined, {
+      devices: ["tty,type=unix-block,path=/dev/none,required=false"],
+    });
+    const told = (name: string) => conditionOf(lxcMachines, name, "InstanceProvisioned");
+    await expect.poll(async () => (await told("w-away"))?.message).toMatch(/image tiny.*connection refused/);
+    await expect.poll(async () => (await told("w-disk"))?.message).toMatch(/block devices are forbidden/);
+    asked.length = 0;
+    await remove(lxcMachines, "w-disk");
+    await expect.poll(() => asked).toContain("post instances");
+    await remove(lxcMachines, "w-away");
+    for (const name of ["w-away", "w-disk"])
+      await expect.poll(() => client.get(lxcMachines, at(name))).toBeUndefined();
   });
 
   test("tells at once that an instance was stopped or deleted by hand, and makes none anew [checks 259, 260]", async () => {
@@ -262,6 +327,36 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
     expect(await told("w-1")).toContain("InstanceNameTaken");
   });
 
+  test("says when haproxy keeps its old configuration, though the reload reports success", async () => {
+    const exec = { command: ["sh", "-c", AS_ON_DEBIAN], "wait-for-websocket": false };
+    await lab.call("POST", `/instances/${await balancer()}/exec?project=${PROJECT}`, exec);
+    const bind = (address: string) => {
+      const lxc = { customHAProxyConfigTemplate: `listen api\n  bind ${address}\n` };
+      return client.mergePatch(lxcClusters, at("demo"), { spec: { loadBalancer: { lxc } } });
+    };
+    const told = () => conditionOf(lxcClusters, "demo", "LoadBalancerConfigured");
+    // Valid for `haproxy -c`, but the instance has no such address.
+    await bind("192.0.2.1:7443");
+    await expect.poll(async () => (await told())?.message).toContain("journalctl -u haproxy");
+    await bind(":7443");
+    await expect.poll(async () => (await told())?.reason).toBe("LoadBalancerConfigured");
+    expect(await accepts(await endpoint(), 7443)).toBe(true);
+  });
+
+  test("can be watched for all functions, and the ledger read, with the rights for LXD and Incus alone", async () => {
+    const management = asHub();
+    const functions = functionsOn(["incus"]);
+    await configMapLedger(management, incusHub.namespace).load();
+    const all = await operatorWith({ management, functions, namespace, dispatch: false });
+    try {
+      await expect.poll(() => forbidden.size > 0 || all.ready()).toBe(true);
+      expect([...forbidden]).toEqual([]);
+    } finally {
+      await all.stop();
+      management.close();
+    }
+  });
+
   test("leaves nothing of its own behind [checks 264, 265, 268, 269]", async () => {
     await quiet();
     await remove(lxcClusters, "demo");
@@ -278,5 +373,9 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
     await expect
       .poll(async () => (await client.get(secrets, at("incus")))?.metadata.finalizers)
       .toBeUndefined();
+  });
+
+  test("has needed no right that the hub's account or a function's own lacks", () => {
+    expect([...forbidden]).toEqual([]);
   });
 });

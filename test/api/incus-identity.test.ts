@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { identityRotate } from "#functions/incus/identity-rotate/function.ts";
 import type { Outcome } from "#functions/contract/outcome.ts";
 import { createCertificateAuthority } from "#lab/control-plane/certificates.ts";
@@ -8,6 +8,7 @@ import { readIdentityRecord } from "#platform/incus/identity-record.ts";
 import { secrets } from "#platform/kube/resources.ts";
 import { systemClock } from "#platform/process/clock.ts";
 import { selfSignedSuccessor } from "#platform/x509/self-signed.ts";
+import { beyondRights } from "#test/support/incus-rights.ts";
 import { lxdHere, startLxd, type TestLxd } from "#test/support/lxd-server.ts";
 import { fakeDeps, type FakeDeps, type FakeDepsOptions } from "#test/support/step-deps.ts";
 import { stepWorld } from "#test/support/step-world.ts";
@@ -81,6 +82,7 @@ describe.skipIf("missing" in here)("an identity for a real LXD", () => {
       const text = (key: string) => Buffer.from(data[key] ?? "", "base64").toString();
       return { certPem: text("client-crt"), keyPem: text("client-key"), keys: Object.keys(data) };
     };
+    onTestFinished(() => expect(beyondRights(identityRotate, deps.requests)).toEqual([]));
     return {
       deps,
       stored,

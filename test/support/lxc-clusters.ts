@@ -51,6 +51,7 @@ export function playedCore(client: () => KubeClient, namespace: string) {
     name: string,
     labels: object = {},
     bootstrap: object = { dataSecretName: `${name}-data` },
+    spec: object = {},
   ): Promise<void> {
     const data = { value: Buffer.from(`#cloud-config\n# of ${name}\nruncmd: []`).toString("base64") };
     await client().create(secrets, { apiVersion: "v1", kind: "Secret", metadata: at(`${name}-data`), data });
@@ -66,7 +67,7 @@ export function playedCore(client: () => KubeClient, namespace: string) {
       apiVersion: "infrastructure.cluster.x-k8s.io/v1alpha2",
       kind: "LXCMachine",
       metadata: { ...metadata, ...owner(machine) },
-      spec: { image: { name: "tiny" } },
+      spec: { image: { name: "tiny" }, ...spec },
     });
   }
 

@@ -9,6 +9,7 @@ import { ADMIN, clusterObjects, IDENTITY } from "#lab/incus/objects.ts";
 import { adminIdentity, identitySecret, projectWithIdentity } from "#lab/incus/lxd-identity.ts";
 import { startLxdLab, type LxdLab } from "#lab/incus/lxd-lab.ts";
 import { lxdLabHere, type Daemon } from "#lab/incus/lxd-packages.ts";
+import { incusHub, incusRights } from "#test/support/incus-rights.ts";
 import { until } from "#test/e2e/until.ts";
 
 /** The project of the server that the identity may use, and no other. */
@@ -34,6 +35,9 @@ export interface OnIncus extends AsyncDisposable {
   readonly target: () => Promise<OwnManagement>;
 }
 
+/** capfn has the rights that an installation gives it, and no others. */
+const installed = () => ({ account: incusHub, rights: incusRights() });
+
 /** With `older` the cluster begins at that version of Kubernetes. */
 export async function openIncus(
   host: ControlPlaneHost,
@@ -48,7 +52,7 @@ export async function openIncus(
   await using stack = new AsyncDisposableStack();
   const starting = await Promise.allSettled([
     startServer(tree, images).then((started) => stack.use(started)),
-    startManagement(host, "incus", ["incus"]).then((started) => stack.use(started)),
+    startManagement(host, "incus", ["incus"], installed()).then((started) => stack.use(started)),
   ]);
   const failed = starting.find((each) => each.status === "rejected");
   if (failed !== undefined) throw failed.reason;
@@ -69,7 +73,7 @@ export async function openIncus(
     await untilAvailable(client, { name: CLUSTER, controlPlanes: 1, workers: 1 }, BOOTS_MS);
   });
   const later = stack.use(new AsyncDisposableStack());
-  const target = once(async () => later.use(await startManagement(host, "target", ["incus"])));
+  const target = once(async () => later.use(await startManagement(host, "target", ["incus"], installed())));
   const running = stack.move();
   return { host, management, server, cluster, target, [Symbol.asyncDispose]: () => running.disposeAsync() };
 }
@@ -103,11 +107,21 @@ export async function cutOff({ server }: Pick<OnIncus, "server">, name: string):
   await server.call("PUT", `/instances/${name}/state?project=${PROJECT}`, { action: "stop", force: true });
 }
 
-/** Deletes an instance, as a person might by mistake. One that capfn starts again is quicker at times, and is stopped once more. */
-export async function deleteInstance({ server }: Pick<OnIncus, "server">, name: string): Promise<void> {
-  await until(`instance ${name} is deleted`, async () => {
+/** Deletes an instance, as a person might by mistake. */
+export function deleteInstance({ server }: Pick<OnIncus, "server">, name: string): Promise<void> {
+  return whenStopped(server, name, "DELETE");
+}
+
+/** Gives an instance another name, as a person might. */
+export function renameInstance({ server }: Pick<OnIncus, "server">, name: string, to: string): Promise<void> {
+  return whenStopped(server, name, "POST", { name: to });
+}
+
+/** Asks what only a stopped instance allows. One that capfn starts again is quicker at times, and is stopped once more. */
+async function whenStopped(server: LxdLab, name: string, method: string, body?: object): Promise<void> {
+  await until(`the server takes ${method} of instance ${name}`, async () => {
     await cutOff({ server }, name).catch(() => undefined);
-    return server.call("DELETE", `/instances/${name}?project=${PROJECT}`).then(
+    return server.call(method, `/instances/${name}?project=${PROJECT}`, body).then(
       () => true,
       () => false,
     );

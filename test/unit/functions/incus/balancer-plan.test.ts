@@ -118,6 +118,21 @@ test("nothing is made for a cluster without owner, or with a load balancer of so
   expect(stepFor({ balancer: { owner: { "user.capfn-owner": "other" } } })).toEqual({ kind: "taken" });
 });
 
+test("the members of a server are published as failure domains for the control plane [check 262]", async () => {
+  const view = viewOf({});
+  const { meta: metadata, spec } = view.object;
+  const kind = { apiVersion: "infrastructure.cluster.x-k8s.io/v1alpha2", kind: "LXCCluster" };
+  const { instances } = instancesThat({ members: () => Promise.resolve(["two", "one"]) });
+  const deps = fakeDeps({ instances, management: [{ ...kind, metadata, spec }] });
+  await provisionBalancer(view, deps);
+  expect(deps.management.peek(lxcClusters, metadata)?.["status"]).toMatchObject({
+    failureDomains: [
+      { name: "one", controlPlane: true },
+      { name: "two", controlPlane: true },
+    ],
+  });
+});
+
 function withoutBalancer(over: Over = {}): BalancerView {
   const view = viewOf(over);
   return { ...view, related: { ...view.related, balancer: undefined } };

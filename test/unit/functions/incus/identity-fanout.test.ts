@@ -1,7 +1,8 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { identityFanout } from "#functions/incus/identity-fanout/function.ts";
 import { secrets } from "#platform/kube/resources.ts";
 import { cluster } from "#test/support/cluster-objects.ts";
+import { beyondRights } from "#test/support/incus-rights.ts";
 import { fakeDeps } from "#test/support/step-deps.ts";
 import { stepWorld } from "#test/support/step-world.ts";
 
@@ -31,6 +32,7 @@ function stage({ asks = "infra", isMoving = false }, ...given: readonly object[]
     ...(isMoving && { "clusterctl.cluster.x-k8s.io/delete-for-move": "" }),
   };
   const deps = fakeDeps({ management: [cluster({ metadata: { annotations } }), lxcCluster, ...given] });
+  onTestFinished(() => expect(beyondRights(identityFanout, deps.requests)).toEqual([]));
   return {
     deps,
     settle: () => stepWorld(deps, "demo").settle([identityFanout], ["demo"]),

@@ -4,6 +4,7 @@ import { createInstance } from "#functions/incus/instance-create/handler.ts";
 import { changeOf } from "#functions/incus/instance-observe/plan.ts";
 import { ensureCreated, isStillWanted } from "#functions/incus/unstarted-instance.ts";
 import type { FoundInstance, Instances } from "#platform/incus/instances.ts";
+import { refusal as serverRefusal } from "#platform/incus/refusal.ts";
 import { lxcMachines } from "#platform/kube/resources.ts";
 import { kubeError, refusal } from "#test/support/kube-errors.ts";
 import { instancesThat } from "#test/support/lxd-instances.ts";
@@ -53,7 +54,7 @@ test("the finalizer is there before the server is asked to make anything [check 
   expect(stage.deps.announced.map(({ event }) => event.reason)).toEqual(["InstanceCreated"]);
 });
 
-test("a missing image is told with its name and tried again, and so is an image server that is away [check 247]", async () => {
+test("a missing image is told with its name and tried again [check 247]", async () => {
   const refuse = () => Promise.reject(refusal("no such alias", "incus"));
   const { run } = await created({ create: refuse, get: () => Promise.resolve(undefined) });
   expect(await run()).toMatchObject({
@@ -66,8 +67,9 @@ test("a missing image is told with its name and tried again, and so is an image 
 
 test("a name that is taken is told by a look, whatever the server says [check 277]", async () => {
   const foreign = found({ owner: { "user.capfn-owner": "other" } });
-  for (const reason of ["invalid", "alreadyExists"] as const) {
-    const refuse = () => Promise.reject(kubeError(reason, "incus"));
+  for (const status of [400, 409, 500]) {
+    const said = { connection: "incus", what: "POST /instances", status, words: "it already exists" };
+    const refuse = () => Promise.reject(serverRefusal(said));
     const { run } = await created({ create: refuse, get: () => Promise.resolve(foreign) });
     expect(await run()).toMatchObject({ kind: "failed", reason: "InstanceNameTaken" });
   }
