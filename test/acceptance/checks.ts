@@ -7,6 +7,8 @@ export interface AcceptanceCheck {
   readonly sentence: string;
   /** Why no test shows it. */
   readonly why?: string;
+  /** What of it the tests that carry its number leave out. */
+  readonly unshown?: string;
 }
 
 /** All checks, in order. Which tests show them is read from the tests' names. */

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { checks } from "#test/acceptance/checks.ts";
 import { runbookRows } from "#test/acceptance/runbooks.ts";
+import { weakPoints } from "#test/acceptance/weak-points.ts";
 
 /** Where a check is shown: the sentence of a test, and its file. */
 interface Shown {
@@ -29,10 +30,32 @@ export function acceptanceDocument(root: string): string {
     }
     const tests = shown.get(check.number) ?? [];
     const cells = tests.map(({ sentence, file }) => `${cell(sentence)} (\`${file}\`)`).join("<br>");
-    const state = tests.length > 0 ? `shown | ${cells}` : `not shown | ${cell(check.why ?? "")}`;
+    const shownAs =
+      check.unshown === undefined ? `shown | ${cells}` : `shown in part | ${cells}<br>${cell(check.unshown)}`;
+    const state = tests.length > 0 ? shownAs : `not shown | ${cell(check.why ?? "")}`;
     lines.push(`| ${check.number} | ${cell(check.sentence)} | ${state} |`);
   }
-  return `${[...lines, ...runbookSection()].join("\n")}\n`;
+  return `${[...lines, ...weakPointSection(shown), ...runbookSection()].join("\n")}\n`;
+}
+
+/** CAPN's weak points with the tests of their checks. */
+function weakPointSection(shown: ReadonlyMap<number, readonly Shown[]>): string[] {
+  const rows = weakPoints.map(({ what, checks: numbers, left = "" }, index) => {
+    const files = new Set(
+      numbers.flatMap((number) => shown.get(number) ?? []).map(({ file }) => `\`${file}\``),
+    );
+    return `| I${index + 1} | ${cell(what)} | ${numbers.join(", ")} | ${[...files].join("<br>")} | ${cell(left)} |`;
+  });
+  return [
+    "",
+    "## Weak points of CAPN",
+    "",
+    "What goes wrong with the Go provider for LXD and Incus, which tests cover it in capfn, and what remains.",
+    "",
+    "| | in CAPN | checks | tests | what remains |",
+    "| --- | --- | --- | --- | --- |",
+    ...rows,
+  ];
 }
 
 /** The rows of both operations guides with the functions that do them. */

@@ -4,7 +4,7 @@ const LXD = "tasks/lxd-and-incus.md";
 const KUBECONFIG = `${LXD}#write-a-cluster`;
 const CHECK = `${LXD}#check-before-an-upgrade`;
 const SELF_HOSTED = "runbooks/self-hosted-cluster.md";
-const SNAPSHOTS = "tasks/control-plane.md#snapshots";
+const SNAPSHOTS = "tasks/etcd-snapshots.md";
 
 /** What the guide of the LXD lab has a person do: number and operation, page, functions that do it, what is left and to whom. */
 const operations: readonly (readonly [string, string, readonly string[], string])[] = [
@@ -114,11 +114,11 @@ const operations: readonly (readonly [string, string, readonly string[], string]
   ],
   [
     "30. Move clusters to the new management cluster",
-    "tasks/deleting.md",
+    "tasks/moving.md",
     [],
     "`clusterctl move`; no instance is touched",
   ],
-  ["31. Remove the bootstrap cluster", "tasks/deleting.md", [], "one command, after the move"],
+  ["31. Remove the bootstrap cluster", "tasks/moving.md", [], "one command, after the move"],
   ["32. Publish the API server", LXD, ["api-publish"], "an annotation with the port"],
 ];
 

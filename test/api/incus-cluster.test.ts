@@ -74,12 +74,8 @@ describe.skipIf("missing" in here)("a cluster on a real LXD", () => {
       );
     // The API server learns of new rights a moment later.
     const probe = asHub();
-    const mayAct = () =>
-      probe.get(lxcMachines, at("none")).then(
-        () => true,
-        () => false,
-      );
-    while (!(await mayAct())) await sleep(clock, 50);
+    const isRefused = async () => (await probe.get(lxcMachines, at("none")).catch(() => false)) === false;
+    while (await isRefused()) await sleep(clock, 50);
     probe.close();
     forbidden.clear();
     operator = await operatorWith({

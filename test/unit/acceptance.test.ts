@@ -5,6 +5,8 @@ import { allFunctions } from "#operator/functions.ts";
 import { checks } from "#test/acceptance/checks.ts";
 import { acceptanceDocument, shownChecks } from "#test/acceptance/document.ts";
 import { runbookRows } from "#test/acceptance/runbooks.ts";
+import { weakPoints } from "#test/acceptance/weak-points.ts";
+import { anchors, links, readPage } from "#test/support/documentation.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -42,6 +44,20 @@ describe("the acceptance checks", () => {
       (page) => page.startsWith("runbooks/") && !readme.includes(`(${page.slice("runbooks/".length)})`),
     );
     expect(unlisted).toEqual([]);
+  });
+
+  it("that stand for CAPN's weak points I1 to I22 have tests", () => {
+    const shown = shownChecks(root);
+    expect(weakPoints).toHaveLength(22);
+    expect(weakPoints.flatMap((each) => each.checks).filter((number) => !shown.has(number))).toEqual([]);
+  });
+
+  it("link to headings that exist", () => {
+    const dead = links(readPage("docs/acceptance.md")).filter((target) => {
+      const [page = "", anchor] = target.split("#");
+      return anchor !== undefined && !anchors(readPage(join("docs", page))).includes(anchor);
+    });
+    expect(dead).toEqual([]);
   });
 
   it("are listed as they stand in docs/acceptance.md", () => {
