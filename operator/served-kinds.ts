@@ -2,15 +2,18 @@ import { isKubeError } from "#platform/kube/errors.ts";
 import type { KubeReader } from "#platform/kube/client.ts";
 import type { ResourceType } from "#platform/kube/resource.ts";
 
-/** Whether the API server has this resource type. Throws when it does not answer. */
-async function isServed(client: Pick<KubeReader, "get">, type: ResourceType): Promise<boolean> {
+/** Whether the API server has this resource type. Who may not read it is `forbidden` whether it is there or not. Throws when the server does not answer. */
+export async function reachOf(
+  client: Pick<KubeReader, "get">,
+  type: ResourceType,
+  namespace = "default",
+): Promise<"served" | "missing" | "forbidden"> {
   try {
-    await client.get(type, { ...(type.namespaced && { namespace: "default" }), name: "capfn" });
-    return true;
+    await client.get(type, { ...(type.namespaced && { namespace }), name: "capfn" });
+    return "served";
   } catch (error) {
-    if (isKubeError(error) && error.detail === "notServed") return false;
-    // Who may not read the kind gets the same answer whether it is there or not.
-    if (isKubeError(error, "forbidden")) return true;
+    if (isKubeError(error) && error.detail === "notServed") return "missing";
+    if (isKubeError(error, "forbidden")) return "forbidden";
     throw error;
   }
 }
@@ -20,8 +23,8 @@ export async function notServed(
   client: Pick<KubeReader, "get">,
   types: readonly ResourceType[],
 ): Promise<ResourceType[]> {
-  const answers = await Promise.all(types.map((type) => isServed(client, type)));
-  return types.filter((_, index) => answers[index] === false);
+  const answers = await Promise.all(types.map((type) => reachOf(client, type)));
+  return types.filter((_, index) => answers[index] === "missing");
 }
 
 /** What to tell a person whose cluster lacks a resource type. */

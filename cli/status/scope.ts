@@ -1,6 +1,6 @@
 import type { FleetScope } from "#cli/status/fleet.ts";
 import { allFunctions } from "#operator/functions.ts";
-import { lacks, notServed } from "#operator/served-kinds.ts";
+import { lacks, reachOf } from "#operator/served-kinds.ts";
 import { hypervisorOf, hypervisors } from "#platform/cluster-api/hypervisors.ts";
 import { infrastructureClusters, infrastructureMachines } from "#platform/cluster-api/infrastructure.ts";
 import type { KubeReader } from "#platform/kube/client.ts";
@@ -18,11 +18,14 @@ export async function fleetScope(
   client: Pick<KubeReader, "get">,
   namespace: string | undefined,
 ): Promise<FleetScope> {
-  const missing = await notServed(client, [clusters, ...infrastructure]);
+  const types = [clusters, ...infrastructure];
+  const reach = await Promise.all(types.map((type) => reachOf(client, type, namespace)));
+  const missing = types.filter((_, at) => reach[at] === "missing");
+  const served = types.filter((_, at) => reach[at] === "served");
   const ofHypervisor = hypervisors.map((each) =>
     infrastructure.filter(({ plural }) => hypervisorOf(plural) === each),
   );
-  const installed = ofHypervisor.filter((types) => !types.some((type) => missing.includes(type)));
+  const installed = ofHypervisor.filter((kinds) => !kinds.some((type) => missing.includes(type)));
   if (missing.includes(clusters) || installed.length === 0) {
     const wanted = [clusters, ...(installed[0] ?? ofHypervisor[0] ?? [])];
     throw new Error(
@@ -32,7 +35,9 @@ export async function fleetScope(
         .join("\n"),
     );
   }
-  const needed = [clusters, ...installed.flat()];
+  // Rights for one hypervisor are enough. Without any, the list fails and names the right.
+  const readable = installed.filter((kinds) => kinds.some((type) => served.includes(type)));
+  const needed = [clusters, ...(readable.length > 0 ? readable : installed).flat()];
   const noted = allFunctions.map((fn) => fn.for.type).filter((type) => !infrastructure.includes(type));
   return { needed, further: [...new Set(noted)].filter((type) => type !== clusters), namespace };
 }
