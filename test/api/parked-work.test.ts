@@ -185,11 +185,12 @@ describe("parked work", () => {
     expect(header.split(/ +/)).toEqual(shown.split("\n")[0]?.split(/ +/));
     expect(todo.join("\n").replaceAll(namespace, "demo")).toBe(shown.split("\n").slice(2).join("\n"));
     const json: unknown = JSON.parse(
-      await answer(...(of("parked").find((args) => args.includes("--json")) ?? [])),
+      await answer(...(of("parked").find((args) => args.includes("json")) ?? [])),
     );
     expect(json).toMatchObject([
       { object: `machine/${namespace}/worker-1`, function: "vm-create", state: "parked", attempts: 10 },
     ]);
+    expect(JSON.parse(await answer("parked", "-n", namespace, "--json"))).toEqual(json);
 
     const before = tries;
     const [replay = []] = of("replay");
