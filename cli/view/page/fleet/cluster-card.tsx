@@ -43,7 +43,7 @@ export const ClusterCard = memo(
           <TroubleNote key={`${trouble.reason} ${trouble.objects[0] ?? ""}`} trouble={trouble} />
         ))}
         {machines.length > 0 && (
-          <ul class="machines">
+          <ul class="machines" style={{ "--count": machines.length }}>
             {machines.map((machine) => (
               <MachineTile key={machine.id} machine={machine} />
             ))}
