@@ -9,7 +9,7 @@ import type { RemediationView } from "#functions/cluster-api/node-remediate/worl
 export function reportOf(view: RemediationView, plan: Plan, time: string): StatusChange {
   const { object } = view;
   const steps = object.status.steps ?? [];
-  const target = object.status.target ?? targetOf(view);
+  const target = targetOf(view);
   const shared = target === undefined ? {} : { target };
   switch (plan.do) {
     case "close":
@@ -58,16 +58,21 @@ function taken(step: Begun, time: string): TakenStep {
   return { ...step, state: "Running", startedAt: time };
 }
 
-function targetOf({ related: { machine } }: RemediationView): ResolvedTarget | undefined {
-  if (machine === undefined) return undefined;
+/** What was found stays. Only the Node is added, which a Machine may name after it was found. */
+function targetOf({ object, related: { machine } }: RemediationView): ResolvedTarget | undefined {
+  const found = object.status.target;
+  if (machine === undefined) return found;
   const { meta, spec, status } = machine;
+  const node = status.nodeRef !== undefined && { node: status.nodeRef.name };
+  if (found !== undefined)
+    return found.node === undefined && found.machineUID === meta.uid ? { ...found, ...node } : found;
   return {
     by: "ownerReference",
     namespace: meta.namespace ?? "",
     cluster: spec.clusterName,
     machine: meta.name,
     machineUID: meta.uid,
-    ...(status.nodeRef !== undefined && { node: status.nodeRef.name }),
+    ...node,
   };
 }
 

@@ -28,6 +28,13 @@ test("an ill machine is rebooted: the step is written down, then exactly its ins
   ]);
 });
 
+test("a request that was resolved before its Machine named a Node learns of that Node", async () => {
+  const { node: _unknown, ...target } = targetOf("m-1")["target"] as Record<string, unknown>;
+  const b = bench("m-1", {}, { status: { phase: "Pending", target } });
+  await b.run();
+  expect(b.status().target).toEqual({ ...target, node: "m-1" });
+});
+
 test("a machine whose Node is Ready on a new instance is well, and the status proves it", async () => {
   const b = bench("m-1");
   await b.run();
