@@ -1,4 +1,5 @@
-import { startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
+import { providerDefinitions, startProviders } from "#lab/cluster-api/providers.ts";
+import { clusterApiCrds, startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
 import {
   startControlPlane,
   type ControlPlane,
@@ -7,9 +8,8 @@ import {
 import { type Etcd, startEtcd } from "#lab/control-plane/etcd.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { BASIC_CONTROLLERS } from "#lab/control-plane/kube-controller-manager.ts";
-import { clusterApiCrds } from "#lab/control-plane/cluster-api-core.ts";
 import { startTogether } from "#lab/control-plane/start-together.ts";
-import { harvesterCrds } from "#lab/control-plane/third-party-manifests.ts";
+import { harvesterCrds, type Manifest } from "#lab/control-plane/third-party-manifests.ts";
 import { generateAdmission } from "#render/admission.ts";
 import { generateCrds } from "#render/crds.ts";
 import { externalRemediation } from "#render/deploy/aggregation.ts";
@@ -29,8 +29,11 @@ import { startWorkloadSimulator, type WorkloadSimulator } from "#lab/harvester/w
 export interface LabOptions {
   /** The same for all, or by name of the VM or image. */
   readonly times: SimulatorTimes | ((name: string) => SimulatorTimes);
-  /** Run the real Cluster API core manager, or what else is to be installed of Cluster API; without it somebody else plays its part. */
-  readonly core: boolean | ((management: ControlPlane, client: KubeClient) => Promise<AsyncDisposable>);
+  /**
+   * Run the real Cluster API core manager; without it somebody else plays its part. `kubeadm`: with the kubeadm providers. `published`: with its kinds in
+   * all their versions, for a person to work with.
+   */
+  readonly core: boolean | "kubeadm" | "published";
   /** Run a workload API server whose Nodes register when VMs run. */
   readonly workload: boolean;
   readonly seed?: number;
@@ -89,10 +92,7 @@ export async function startLab(host: ControlPlaneHost, options: LabOptions): Pro
     groups: ["system:masters"],
     token: `${name}-token`,
   }));
-  const [crds, coreCrds] = await Promise.all([
-    harvesterCrds(host),
-    options.core === false ? clusterApiCrds(host) : [],
-  ]);
+  const [crds, coreCrds] = await Promise.all([harvesterCrds(host), coreDefinitions(host, options)]);
   const rights = manifestText([externalRemediation()]);
   const own = [...generateCrds().values(), ...generateAdmission().values(), rights].join("---\n");
   const plane = (name: string, more: Pick<ControlPlaneOptions, "controllers" | "endpoint" | "manifests">) =>
@@ -121,9 +121,10 @@ export async function startLab(host: ControlPlaneHost, options: LabOptions): Pro
     workload: workload && open(workload),
   };
   await installHarvester(client.harvester, { clock, poolRule: !isStrict });
-  if (options.core === true)
-    started.use(await startClusterApiCore(host, management, client.management, labUsers.core));
-  else if (options.core !== false) started.use(await options.core(management, client.management));
+  if (options.core !== false) {
+    const startCore = options.core === "kubeadm" ? startProviders : startClusterApiCore;
+    started.use(await startCore(host, management, client.management, labUsers.core));
+  }
   const parts =
     network &&
     started.use(
@@ -167,4 +168,10 @@ export async function startLab(host: ControlPlaneHost, options: LabOptions): Pro
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+/** The published ones name the address of core, so they come with it. */
+async function coreDefinitions(host: ControlPlaneHost, { core }: LabOptions): Promise<Manifest[]> {
+  if (core === "published") return [];
+  return core === "kubeadm" ? providerDefinitions(host) : clusterApiCrds(host);
 }

@@ -42,7 +42,7 @@ export async function keepDemo(demo: KeptDemo, terminal: Terminal): Promise<void
   const lab = stack.use(
     await startLab(host, {
       times: { ...demo.times, loadBalancerAfterMs: LOAD_BALANCER_MS },
-      core: true,
+      core: "published",
       workload: false,
       accountTokens: true,
     }),

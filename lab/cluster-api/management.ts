@@ -13,7 +13,7 @@ import type { KubeClient } from "#platform/kube/client.ts";
 import type { NewObject } from "#platform/kube/resource.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { createLog } from "#platform/observability/log.ts";
-import { startProviders } from "#lab/cluster-api/providers.ts";
+import { providerDefinitions, startProviders } from "#lab/cluster-api/providers.ts";
 
 /** A management cluster: Cluster API, its kubeadm providers and capfn. */
 export interface Management {
@@ -71,7 +71,11 @@ export async function startManagement(
   if (account !== undefined)
     users.push({ name: account, groups: ["system:serviceaccounts"], token: "account-token" });
   const own = [...generateCrds().values(), ...generateAdmission().values()].join("---\n");
-  const manifests = [...kubeObjectManifests(own), ...(installed?.rights ?? [])];
+  const manifests = [
+    ...(await providerDefinitions(host)),
+    ...kubeObjectManifests(own),
+    ...(installed?.rights ?? []),
+  ];
   const plane = started.use(
     await startControlPlane(host, { name, users, controllers: BASIC_CONTROLLERS, manifests }),
   );

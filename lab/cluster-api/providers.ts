@@ -1,9 +1,10 @@
 import { type BinaryName, findBinary } from "#lab/control-plane/assets.ts";
-import { servedAt } from "#lab/control-plane/cluster-api-core.ts";
+import { isDefinition, servedAt, withContractLabels } from "#lab/control-plane/cluster-api-core.ts";
 import { startClusterApiManager } from "#lab/control-plane/cluster-api-manager.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
+import { leanDefinition } from "#lab/control-plane/lean-definition.ts";
 import {
   clusterApiManifests,
   kubeadmBootstrapManifests,
@@ -18,7 +19,6 @@ interface Provider {
   readonly manifests: (host: ControlPlaneHost) => Promise<Manifest[]>;
 }
 
-/** In the order of what they need of each other. */
 const PROVIDERS: readonly Provider[] = [
   { title: "Cluster API core", binary: "cluster-api-core", manifests: clusterApiManifests },
   { title: "kubeadm bootstrap provider", binary: "kubeadm-bootstrap", manifests: kubeadmBootstrapManifests },
@@ -35,8 +35,14 @@ const FLAGS = ["--feature-gates=ClusterTopology=true", "--sync-period=5s"];
 /** What `clusterctl init` puts on all that a provider consists of; `clusterctl move` looks for it on CustomResourceDefinitions. */
 const CLUSTERCTL_LABEL = { "clusterctl.cluster.x-k8s.io": "" };
 
+/** The kinds of all three in v1beta2, labelled as `clusterctl init` would, for an API server to begin with. */
+export async function providerDefinitions(host: ControlPlaneHost): Promise<Manifest[]> {
+  const found = await Promise.all(PROVIDERS.map(({ manifests }) => manifests(host)));
+  return found.flat().filter(isDefinition).map(leanDefinition).map(withContractLabels).map(labelled);
+}
+
 /**
- * Installs Cluster API core and the kubeadm providers v1.14.2 with their webhooks on a control plane, as `clusterctl init` would, and runs
+ * Installs the webhooks of Cluster API core and the kubeadm providers v1.14.2 on a control plane that has {@link providerDefinitions}, and runs
  * their managers as one of its users. Resolves when all are ready. `client` needs the rights of an administrator.
  */
 export async function startProviders(
@@ -48,7 +54,7 @@ export async function startProviders(
   await using started = new AsyncDisposableStack();
   const caBundle = Buffer.from(plane.caPem).toString("base64");
   const begin = async ({ title, binary, manifests }: Provider): Promise<void> => {
-    const found = await manifests(host);
+    const found = (await manifests(host)).filter((each) => !isDefinition(each));
     const manager = await startClusterApiManager(host, plane, {
       title,
       name: binary,
@@ -64,7 +70,6 @@ export async function startProviders(
     });
     started.defer(() => manager.stop());
   };
-  // Each ends at once when the kinds of those before it are not there.
   for (const provider of PROVIDERS) await begin(provider);
   const running = started.move();
   return { [Symbol.asyncDispose]: () => running.disposeAsync() };

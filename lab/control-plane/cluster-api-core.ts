@@ -4,8 +4,10 @@ import { startClusterApiManager } from "#lab/control-plane/cluster-api-manager.t
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
+import { leanDefinition } from "#lab/control-plane/lean-definition.ts";
 import { clusterApiManifests, type Manifest } from "#lab/control-plane/third-party-manifests.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
+import { customResourceDefinitions } from "#platform/kube/resources.ts";
 
 /** Which API versions of a CustomResourceDefinition speak which Cluster API contract; core looks for these labels. */
 const CONTRACT_LABELS = { "cluster.x-k8s.io/v1beta1": "v1beta1", "cluster.x-k8s.io/v1beta2": "v1beta2" };
@@ -24,17 +26,17 @@ export interface ClusterApiCore extends AsyncDisposable {
 }
 
 /**
- * CustomResourceDefinitions of Cluster API core v1.14.2 for an API server on which core does not run: without conversion, so only
- * objects of version v1beta2 may be used, and without defaulting.
+ * CustomResourceDefinitions of Cluster API core v1.14.2, for an API server to begin with. They serve v1beta2 alone. Objects get their
+ * defaults only where core runs.
  */
 export async function clusterApiCrds(host: ControlPlaneHost): Promise<Manifest[]> {
   const manifests = await clusterApiManifests(host);
-  return manifests.filter((manifest) => manifest.kind === "CustomResourceDefinition").map(withContractLabels);
+  return manifests.filter(isDefinition).map(leanDefinition).map(withContractLabels);
 }
 
 /**
- * Installs Cluster API core v1.14.2 (CustomResourceDefinitions, conversion, defaulting and validating webhooks) on a control plane
- * and runs its manager as the control plane's user `user` (`admin` when absent). Resolves when manager and webhooks are ready.
+ * Installs the webhooks of Cluster API core v1.14.2 on a control plane, and the CustomResourceDefinitions that it lacks, in all versions.
+ * Then runs its manager as the control plane's user `user` (`admin` when absent). Resolves when manager and webhooks are ready.
  * `client` needs the rights of an administrator.
  */
 export async function startClusterApiCore(
@@ -44,7 +46,7 @@ export async function startClusterApiCore(
   user = "admin",
 ): Promise<ClusterApiCore> {
   const binary = await findBinary(host, "cluster-api-core");
-  const manifests = await clusterApiManifests(host);
+  const manifests = await stillMissing(client, await clusterApiManifests(host));
   const caBundle = Buffer.from(controlPlane.caPem).toString("base64");
   const manager = await startClusterApiManager(host, controlPlane, {
     title: "Cluster API core",
@@ -63,6 +65,18 @@ export async function startClusterApiCore(
   return { logPath: manager.logPath, stop, [Symbol.asyncDispose]: stop };
 }
 
+/** Without the definitions that are there already. */
+async function stillMissing(client: KubeClient, manifests: readonly Manifest[]): Promise<Manifest[]> {
+  const present = new Set<string>();
+  for await (const { metadata } of client.list(customResourceDefinitions)) present.add(metadata.name);
+  return manifests.filter((each) => !isDefinition(each) || !present.has(each.metadata.name));
+}
+
+/** Whether it is a CustomResourceDefinition. */
+export function isDefinition({ kind }: Manifest): boolean {
+  return kind === customResourceDefinitions.kind;
+}
+
 interface WebhookEndpoint {
   /** `https://127.0.0.1:port`. */
   readonly url: string;
@@ -75,7 +89,7 @@ interface WebhookEndpoint {
  * paths stay what the manager serves; conversion is always at `/convert`. `prefix` tells the configurations of one provider from another's.
  */
 export function servedAt(manifest: Manifest, endpoint: WebhookEndpoint, prefix = "capi"): Manifest {
-  if (manifest.kind === "CustomResourceDefinition") {
+  if (isDefinition(manifest)) {
     const { spec } = crdSchema.parse(manifest);
     const clientConfig = { ...endpoint, url: `${endpoint.url}/convert` };
     const conversion = { strategy: "Webhook", webhook: { conversionReviewVersions: ["v1"], clientConfig } };

@@ -4,7 +4,7 @@ import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import { freePorts } from "#lab/control-plane/free-ports.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { untilReady, withPortRetry } from "#lab/control-plane/readiness.ts";
-import { rareCollection } from "#lab/control-plane/rare-collection.ts";
+import { serverVariables } from "#lab/control-plane/server-variables.ts";
 import { startSupervised, type SupervisedProcess } from "#lab/control-plane/supervised-process.ts";
 
 export interface ManagerOptions {
@@ -26,7 +26,7 @@ export interface ManagerOptions {
 
 /** Runs a manager of Cluster API beside a control plane. Resolves when it is ready; all its providers take the same flags. */
 export async function startClusterApiManager(
-  { clock }: Pick<ControlPlaneHost, "clock">,
+  { clock, environment }: ControlPlaneHost,
   controlPlane: ControlPlane,
   { title, name, command, user, flags = [], variables = {}, prepare }: ManagerOptions,
 ): Promise<SupervisedProcess> {
@@ -53,7 +53,7 @@ export async function startClusterApiManager(
         "--insecure-diagnostics",
         ...flags,
       ],
-      variables: { ...rareCollection, POD_NAMESPACE: "default", ...variables },
+      variables: { ...serverVariables(environment), POD_NAMESPACE: "default", ...variables },
       directory,
       logPath: join(directory, `${name}.log`),
       clock,

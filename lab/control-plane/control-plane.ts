@@ -14,7 +14,7 @@ import { apiServerArgs, type TokenUser, writeApiServerFiles } from "#lab/control
 import { startControllerManager } from "#lab/control-plane/kube-controller-manager.ts";
 import { renderKubeconfig } from "#lab/control-plane/kubeconfig.ts";
 import { untilReady, withPortRetry } from "#lab/control-plane/readiness.ts";
-import { rareCollection } from "#lab/control-plane/rare-collection.ts";
+import { serverVariables } from "#lab/control-plane/server-variables.ts";
 import { startSupervised, type SupervisedProcess } from "#lab/control-plane/supervised-process.ts";
 import type { ConnectionConfig } from "#platform/kube/connection-config.ts";
 import type { NewObject } from "#platform/kube/resource.ts";
@@ -127,7 +127,7 @@ export async function startControlPlane(
         extraFlags: options.extraFlags ?? {},
       }),
       directory,
-      variables: rareCollection,
+      variables: serverVariables(host.environment),
       logPath: join(directory, "kube-apiserver.log"),
       clock: host.clock,
     });

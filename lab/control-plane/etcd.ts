@@ -5,7 +5,7 @@ import { findBinary } from "#lab/control-plane/assets.ts";
 import { freePorts } from "#lab/control-plane/free-ports.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { untilReady, withPortRetry } from "#lab/control-plane/readiness.ts";
-import { rareCollection } from "#lab/control-plane/rare-collection.ts";
+import { serverVariables } from "#lab/control-plane/server-variables.ts";
 import { startSupervised } from "#lab/control-plane/supervised-process.ts";
 
 /** A running etcd with one member, on the loopback interface. Several API servers may share it, each under its own prefix. */
@@ -36,14 +36,15 @@ export async function startEtcd(host: ControlPlaneHost): Promise<Etcd> {
         `--initial-cluster=default=${peerUrl}`,
         "--unsafe-no-fsync",
         // The only member wins every election; the default of a second to notice that is a second of every start.
-        "--heartbeat-interval=10",
-        "--election-timeout=100",
+        // Each tick wakes it, so a shorter one costs more than it saves.
+        "--heartbeat-interval=50",
+        "--election-timeout=250",
         // Fewer entries held in memory before a snapshot; the default of 10,000 is for followers that lag.
         "--snapshot-count=2000",
         "--log-level=warn",
       ],
       directory,
-      variables: rareCollection,
+      variables: serverVariables(host.environment),
       logPath: join(directory, "etcd.log"),
       clock: host.clock,
     });

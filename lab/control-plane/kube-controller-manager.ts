@@ -5,7 +5,7 @@ import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import type { CertificateAuthority } from "#lab/control-plane/certificates.ts";
 import type { ApiServerFiles } from "#lab/control-plane/kube-apiserver.ts";
 import { untilReady, withPortRetry } from "#lab/control-plane/readiness.ts";
-import { rareCollection } from "#lab/control-plane/rare-collection.ts";
+import { serverVariables } from "#lab/control-plane/server-variables.ts";
 import { startSupervised, type SupervisedProcess } from "#lab/control-plane/supervised-process.ts";
 
 /** Controllers that a control plane without nodes needs: deletion of namespaces and dependents, service accounts and tokens. */
@@ -52,7 +52,7 @@ export async function startControllerManager(
         "--profiling=false",
       ],
       directory: files.directory,
-      variables: rareCollection,
+      variables: serverVariables(host.environment),
       logPath: join(files.directory, "kube-controller-manager.log"),
       clock: host.clock,
     });

@@ -6,6 +6,7 @@ import * as z from "zod";
 import { cached } from "#lab/control-plane/asset-cache.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { kubevirtDefinitions, SCHEMA_FILE } from "#lab/control-plane/kubevirt-definitions.ts";
+import { leanDefinition } from "#lab/control-plane/lean-definition.ts";
 import { type GoModule, readModule } from "#lab/control-plane/module-zip.ts";
 import { readTar } from "#lab/control-plane/tar.ts";
 
@@ -73,13 +74,18 @@ const KUBEVIRT: GoModule = {
  * The CustomResourceDefinitions of Harvester v1.6.0 as it installs them: its own, load balancers and IP pools, KubeVirt v1.5.0
  * and Multus. Taken from Go modules once, then from the cache.
  */
-export async function harvesterCrds(host: ControlPlaneHost): Promise<Manifest[]> {
+export async function publishedHarvesterCrds(host: ControlPlaneHost): Promise<Manifest[]> {
   const found = await Promise.all([
     cachedManifests(host, `harvester-${HARVESTER.version}`, () => harvesterManifests(host)),
     cachedManifests(host, `multus-${MULTUS.version}`, () => multusManifests(host)),
     cachedManifests(host, `kubevirt-${KUBEVIRT.version}`, () => kubevirtManifests(host)),
   ]);
   return found.flat();
+}
+
+/** The same for the API servers of the lab. */
+export async function harvesterCrds(host: ControlPlaneHost): Promise<Manifest[]> {
+  return (await publishedHarvesterCrds(host)).map(leanDefinition);
 }
 
 /** CustomResourceDefinitions and webhook configurations of Cluster API core v1.14.2, as they are in its module. */
@@ -143,10 +149,13 @@ export async function rke2Manifests(host: ControlPlaneHost): Promise<Manifest[]>
   });
 }
 
-/** CustomResourceDefinitions of Cluster API's kubeadm control plane and bootstrap providers v1.14.2, as they are in its module. */
+/** CustomResourceDefinitions of Cluster API's kubeadm control plane and bootstrap providers v1.14.2, in v1beta2. */
 export async function kubeadmManifests(host: ControlPlaneHost): Promise<Manifest[]> {
   const manifests = await Promise.all([kubeadmControlPlaneManifests(host), kubeadmBootstrapManifests(host)]);
-  return manifests.flat().filter(({ kind }) => kind === "CustomResourceDefinition");
+  return manifests
+    .flat()
+    .filter(({ kind }) => kind === "CustomResourceDefinition")
+    .map(leanDefinition);
 }
 
 async function harvesterManifests(host: ControlPlaneHost): Promise<Manifest[]> {

@@ -3,7 +3,7 @@ import { kubeObjectManifests } from "#lab/manifests.ts";
 import { INSTALL_FILE, planes } from "#lab/simulate/place.ts";
 import { simulatorPod, type SimulatorOptions } from "#lab/simulate/pod.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
-import { harvesterCrds } from "#lab/control-plane/third-party-manifests.ts";
+import { publishedHarvesterCrds } from "#lab/control-plane/third-party-manifests.ts";
 import type { NewObject } from "#platform/kube/resource.ts";
 import { projectFile } from "#platform/project-files.ts";
 
@@ -16,7 +16,7 @@ export async function simulatorManifests(
   options: SimulatorOptions,
 ): Promise<NewObject[]> {
   const example = await projectFile("docs/examples/harvester.yaml");
-  const install = [...(await harvesterCrds(host)), ...kubeObjectManifests(example)];
+  const install = [...(await publishedHarvesterCrds(host)), ...kubeObjectManifests(example)];
   const { namespace, publishTo } = options;
   const metadata = { name: "capfn-simulator", namespace };
   const ofGuests = { name: "capfn-simulator", namespace: publishTo };

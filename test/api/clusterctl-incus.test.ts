@@ -1,15 +1,16 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
 import { resourceTypeOf } from "#lab/control-plane/install-manifests.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import type { NewObject } from "#platform/kube/resource.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
 import { type Clusterctl, clusterctlFor, RELEASED } from "#test/support/clusterctl.ts";
-import { newNamespace, privateControlPlane } from "#test/support/control-planes.ts";
+import { newNamespace, privateControlPlane, testHost } from "#test/support/control-planes.ts";
 import type { ToolRun } from "#test/support/deploy-tools.ts";
 import { objectsIn } from "#test/support/documentation.ts";
 import { providerCrds } from "#test/support/provider-crds.ts";
-import { rendered, startTopologyController, untilReady } from "#test/support/topology.ts";
+import { rendered, untilReady } from "#test/support/topology.ts";
 
 const stack = new AsyncDisposableStack();
 let client: KubeClient;
@@ -35,7 +36,7 @@ beforeAll(async () => {
   const only = ["--core=cluster-api", "--bootstrap=-", "--control-plane=-"];
   init = await clusterctl.run(["init", ...only, `--infrastructure=incus:${RELEASED}`]);
   expect(init.stderr).not.toContain("Error");
-  await startTopologyController(plane, client);
+  await startClusterApiCore(testHost(), plane, client, "simulator");
   namespace = await newNamespace(client, "class");
   const args = [
     "generate",

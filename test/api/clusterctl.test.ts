@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
 import { flavors } from "#render/clusterctl/flavors/index.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import { resourceTypeOf } from "#lab/control-plane/install-manifests.ts";
@@ -10,18 +11,12 @@ import { customResourceDefinitions } from "#platform/kube/resources.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
 import { type Clusterctl, clusterctlFor, RELEASED } from "#test/support/clusterctl.ts";
-import { newNamespace, privateControlPlane } from "#test/support/control-planes.ts";
+import { newNamespace, privateControlPlane, testHost } from "#test/support/control-planes.ts";
 import type { ToolRun } from "#test/support/deploy-tools.ts";
 import { objectsIn, repository, titledExample } from "#test/support/documentation.ts";
 import { dryRun } from "#test/support/dry-run.ts";
 import { providerCrds } from "#test/support/provider-crds.ts";
-import {
-  clusterClasses,
-  rendered,
-  type Rendered,
-  startTopologyController,
-  untilReady,
-} from "#test/support/topology.ts";
+import { clusterClasses, rendered, type Rendered, untilReady } from "#test/support/topology.ts";
 
 const NAMESPACE = "capfn-system";
 const stack = new AsyncDisposableStack();
@@ -52,7 +47,7 @@ beforeAll(async () => {
   await clusterctl.withdraw(next);
   init = await clusterctl.run(["init", ...only, `--infrastructure=harvester:${RELEASED}`]);
   if (init.code !== 0) return;
-  const core = await startTopologyController(plane, client);
+  const core = await startClusterApiCore(testHost(), plane, client, "simulator");
   stack.defer(() => core.stop());
 });
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { allClauses, clauses, clausesOf } from "#cli/contract-check/clauses.ts";
-import { startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
+import { clusterApiCrds, startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import { BASIC_CONTROLLERS } from "#lab/control-plane/kube-controller-manager.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
@@ -28,7 +28,9 @@ let folder = "";
 
 beforeAll(async () => {
   const host = testHost();
-  plane = stack.use(await privateControlPlane({ name: "docker", controllers: BASIC_CONTROLLERS }));
+  plane = stack.use(
+    await privateControlPlane({ name: "docker", controllers: BASIC_CONTROLLERS }, await clusterApiCrds(host)),
+  );
   client = createKubeClient(plane.clientConfig, { clock: host.clock });
   stack.defer(() => client.close());
   stack.use(await startClusterApiCore(host, plane, client, "simulator"));

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 
 import { clusterSchema } from "#api/cluster-api.ts";
-import { startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
+import { clusterApiCrds, startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import {
   clusters,
@@ -22,7 +22,12 @@ let client: KubeClient;
 
 beforeAll(async () => {
   // Of its own: core changes what the shared one serves, and a label is taken away.
-  const management = stack.use(await privateControlPlane({ name: "core" }, await ownCrds()));
+  const management = stack.use(
+    await privateControlPlane({ name: "core" }, [
+      ...(await clusterApiCrds(testHost())),
+      ...(await ownCrds()),
+    ]),
+  );
   client = createKubeClient(management.clientConfig, { clock: systemClock() });
   stack.defer(() => client.close());
   stack.use(await startClusterApiCore(testHost(), management, client));

@@ -10,7 +10,7 @@ import { runKubectl } from "#cli/cluster-yaml/kubectl.ts";
 import type { Answers } from "#cli/cluster-yaml/options.ts";
 import { yamlOf } from "#cli/cluster-yaml/yaml.ts";
 import { processTerminal } from "#platform/terminal.ts";
-import { clusterApiCrds } from "#lab/control-plane/cluster-api-core.ts";
+import { clusterApiCrds, startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import { resourceTypeOf } from "#lab/control-plane/install-manifests.ts";
 import { renderKubeconfig } from "#lab/control-plane/kubeconfig.ts";
@@ -27,7 +27,7 @@ import { dryRun } from "#test/support/dry-run.ts";
 import { ownCrds } from "#test/support/global-setup.ts";
 import { providerCrds } from "#test/support/provider-crds.ts";
 import { rancherKinds } from "#test/support/rancher-kinds.ts";
-import { rendered, startTopologyController, type Rendered } from "#test/support/topology.ts";
+import { rendered, type Rendered } from "#test/support/topology.ts";
 
 const KUBECONFIG = renderKubeconfig({
   name: "harvester",
@@ -275,7 +275,7 @@ describe("a generated cluster", () => {
     };
 
     beforeAll(async () => {
-      const core = await startTopologyController(plane, client);
+      const core = await startClusterApiCore(testHost(), plane, client, "simulator");
       stack.defer(() => core.stop());
     });
 

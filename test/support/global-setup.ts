@@ -16,6 +16,8 @@ import { type SharedControlPlane, testHost, testUsers } from "#test/support/cont
 
 /** Builds `capfn` and starts the control planes that all api tests share; returns what ends and removes them. */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
+  // Dozens of servers share the processors. With one each, none spends its time looking for work on the others.
+  process.env["GOMAXPROCS"] ??= "1";
   const host = testHost();
   await using undo = new AsyncDisposableStack();
   const program = await mkdtemp(join(tmpdir(), "capfn-program-"));

@@ -1,40 +1,11 @@
 import { expect } from "vitest";
 import * as z from "zod";
-import { findBinary } from "#lab/control-plane/assets.ts";
-import { servedAt } from "#lab/control-plane/cluster-api-core.ts";
-import { startClusterApiManager } from "#lab/control-plane/cluster-api-manager.ts";
-import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
-import { installManifests, resourceTypeOf } from "#lab/control-plane/install-manifests.ts";
-import { clusterApiManifests } from "#lab/control-plane/third-party-manifests.ts";
-import type { SupervisedProcess } from "#lab/control-plane/supervised-process.ts";
+import { resourceTypeOf } from "#lab/control-plane/install-manifests.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import type { KubeObject, NewObject, ResourceType } from "#platform/kube/resource.ts";
 import { clusters, machineDeployments } from "#platform/kube/resources.ts";
 import { sleep } from "#platform/process/clock.ts";
 import { testHost } from "#test/support/control-planes.ts";
-
-/** Runs Cluster API core with its webhooks and ClusterClasses; the caller stops it. What is installed of it already is brought in line. */
-export async function startTopologyController(
-  plane: ControlPlane,
-  client: KubeClient,
-): Promise<SupervisedProcess> {
-  const host = testHost();
-  const manifests = await clusterApiManifests(host);
-  const caBundle = Buffer.from(plane.caPem).toString("base64");
-  return startClusterApiManager(host, plane, {
-    title: "Cluster API core",
-    name: "cluster-api-core",
-    command: await findBinary(host, "cluster-api-core"),
-    user: "simulator",
-    flags: ["--feature-gates=ClusterTopology=true"],
-    prepare: (url) =>
-      installManifests(
-        client,
-        manifests.map((manifest) => servedAt(manifest, { url, caBundle })),
-        host.clock,
-      ),
-  });
-}
 
 const statusSchema = z.looseObject({
   conditions: z.array(z.looseObject({ type: z.string(), status: z.string() })).default([]),

@@ -4,7 +4,7 @@ import { findBinary } from "#lab/control-plane/assets.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
-import { rareCollection } from "#lab/control-plane/rare-collection.ts";
+import { serverVariables } from "#lab/control-plane/server-variables.ts";
 import { untilReady } from "#lab/control-plane/readiness.ts";
 import type { SupervisedProcess } from "#lab/control-plane/supervised-process.ts";
 import { type Registration, webhookConfigurations } from "#lab/harvester/admission/registrations.ts";
@@ -74,7 +74,7 @@ async function startProgram(
       ([name, value]) => `--${name}=${value}`,
     ),
     // KubeVirt's leave files behind.
-    variables: { ...rareCollection, TMPDIR: directory },
+    variables: { ...serverVariables(host.environment), TMPDIR: directory },
     directory,
     logPath: file("log"),
     clock: host.clock,

@@ -1,5 +1,5 @@
 import { prepare } from "#cli/demo/stage.ts";
-import { labUsers, startLab, type Lab } from "#lab/lab.ts";
+import { startLab, type Lab } from "#lab/lab.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
@@ -10,7 +10,6 @@ import { startCapfn, startManagement, type Management } from "#lab/cluster-api/m
 import type { ClusterPlan } from "#test/e2e/contract/names.ts";
 import { clusterObjects, endpointPool, machineObjects } from "#test/e2e/contract/objects.ts";
 import { newEndpoint, startWorkloadCluster } from "#test/e2e/contract/workload-cluster.ts";
-import { startProviders } from "#lab/cluster-api/providers.ts";
 
 /** A cluster that is there, with the kubelets of its machines. */
 export interface RunningCluster {
@@ -41,7 +40,7 @@ export async function openContract(host: ControlPlaneHost): Promise<Contract> {
     await startLab(host, {
       times: FAST_TIMES,
       workload: false,
-      core: (plane, client) => startProviders(host, plane, client, labUsers.core),
+      core: "kubeadm",
     }),
   );
   const management: Management = { plane: lab.management, client: lab.client.management };
