@@ -16,8 +16,6 @@ import { type SharedControlPlane, testHost, testUsers } from "#test/support/cont
 
 /** Builds `capfn` and starts the control planes that all api tests share; returns what ends and removes them. */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
-  // Dozens of servers share the processors. With one each, none spends its time looking for work on the others.
-  process.env["GOMAXPROCS"] ??= "1";
   const host = testHost();
   await using undo = new AsyncDisposableStack();
   const program = await mkdtemp(join(tmpdir(), "capfn-program-"));
@@ -46,6 +44,8 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
     start("management", management()),
     start("harvester", harvesterCrds(host)),
   ]);
+  // The servers that tests start get one processor each, so that none spends its time looking for work on the others.
+  process.env["GOMAXPROCS"] ??= "1";
   project.provide("controlPlanes", { etcdUrl: etcd.url, management: m, harvester: h });
   const running = undo.move();
   return () => running.disposeAsync();
