@@ -3,12 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "rolldown";
 import { expect, it, onTestFinished } from "vitest";
-import { functionBundle, programBundle } from "#release/image/bundles.ts";
+import { functionBundle } from "#release/image/bundles.ts";
 import { declaredFunctions } from "#release/image/function-entries.ts";
 import { imageLayers } from "#release/image/layers.ts";
 import { ownArchitecture } from "#release/image/platform.ts";
 import { runtimeFor } from "#release/image/runtime.ts";
 import { layOut } from "#release/image/tree-on-disk.ts";
+import { copyProgram } from "#test/support/command-line.ts";
 import { isCapfn, nodeIn, serveFromCache } from "#test/support/image-tree.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -25,7 +26,7 @@ it(
     const folder = mkdtempSync(join(tmpdir(), "capfn-architecture-test-"));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     const dist = join(folder, "dist");
-    await build(programBundle(dist));
+    await copyProgram(dist);
     const fn = (await declaredFunctions()).find(({ name }) => name === FUNCTION);
     await build(functionBundle(fn ?? expect.fail(`there is no ${FUNCTION}`), join(dist, "functions")));
 

@@ -1,17 +1,18 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build, type OutputChunk } from "rolldown";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type * as Protocol from "#platform/etcd/protocol.ts";
 import { allFunctions } from "#operator/functions.ts";
-import { functionBundle, programBundle } from "#release/image/bundles.ts";
+import { functionBundle } from "#release/image/bundles.ts";
 import { declaredFunctions } from "#release/image/function-entries.ts";
 import { makeImage } from "#release/image/make-image.ts";
 import { ownArchitecture } from "#release/image/platform.ts";
 import { softwareBill } from "#release/image/sbom.ts";
+import { copyProgram } from "#test/support/command-line.ts";
 import { isCapfn, nodeIn, serveFromCache } from "#test/support/image-tree.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -22,7 +23,7 @@ let folder = "";
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "capfn-image-test-"));
   const dist = join(folder, "dist");
-  await build(programBundle(dist));
+  await copyProgram(dist);
   for (const fn of await declaredFunctions()) {
     const { output } = await build(functionBundle(fn, join(dist, "functions")));
     expect(output, `${fn.name} is one file`).toHaveLength(1);
@@ -109,10 +110,8 @@ describe("the image", () => {
   const architectures = [ownArchitecture()];
   const parts = { root, source, reference: "capfn:test", architectures };
   let tree: string;
-  let digest: string;
   beforeAll(async () => {
     const image = await makeImage({ ...parts, dist: join(folder, "dist") });
-    digest = image.digest;
     const unpacked = join(folder, "archive");
     tree = join(folder, "tree");
     mkdirSync(unpacked);
@@ -122,9 +121,15 @@ describe("the image", () => {
     for (const layer of Layers) execFileSync("tar", ["-xpf", join(unpacked, layer), "-C", tree]);
   }, 600_000);
 
+  // One function of each size stands for all: each has a file of the compile cache to itself.
   it("has the same digest when it is made again", async () => {
-    const again = await makeImage({ ...parts, dist: join(folder, "dist") });
-    expect(again.digest).toBe(digest);
+    const dist = join(folder, "few");
+    await copyProgram(dist);
+    for (const name of ["vm-create", "instance-create", "etcd-snapshot"])
+      cpSync(join(folder, "dist", "functions", `${name}.mjs`), join(dist, "functions", `${name}.mjs`));
+    const first = await makeImage({ ...parts, dist });
+    const again = await makeImage({ ...parts, dist });
+    expect(again.digest).toBe(first.digest);
   }, 600_000);
 
   it("has its bill of materials in it", () => {

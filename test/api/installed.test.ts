@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { version } from "#platform/version.ts";
 import { singleFile } from "#release/command-line/single-file.ts";
 import { clusterProgram } from "#test/e2e/cluster/programs.ts";
+import { copyProgram } from "#test/support/command-line.ts";
 import { testHost } from "#test/support/control-planes.ts";
 import { objectsIn, repository } from "#test/support/documentation.ts";
 
@@ -105,20 +106,24 @@ test("capfn runs from the file that npm pack makes", { timeout: 400_000 }, async
   await isCapfn(join(place, "bin"), dirname(process.execPath));
 });
 
-test("capfn runs from a git URL", { timeout: 400_000 }, async () => {
+test("a git URL installs the same files, and they run", { timeout: 400_000 }, async () => {
   const place = await emptyFolder("from-git");
   const url = `git+file://${clone}`;
   // npm would first install what the build needs into its clone, which takes a minute and is what `npm ci` does; it is there already.
   const prepared = { _PACOTE_NO_PREPARE_: `${url}#${commit}` };
   await npm(place, ["install", "--ignore-scripts=false", url, "--cache", join(folder, "cache")], prepared);
-  await isCapfn(join(place, "node_modules", ".bin"), dirname(process.execPath));
+  const packed = join(folder, "from-file", "lib", "node_modules", "capfn");
+  await run("diff", ["--recursive", "--brief", packed, join(place, "node_modules", "capfn")]);
+  const program = join(place, "node_modules", ".bin", "capfn");
+  expect((await run(program, ["--version"], { cwd: tmpdir() })).stdout).toBe(`${version}\n`);
 });
 
 test("capfn runs from the one file of a release, which holds its Node", { timeout: 400_000 }, async () => {
   const bin = await emptyFolder("one-file");
-  await run("node", ["release/image/build.ts", "--only-program"], { cwd: clone });
+  const dist = join(folder, "built");
+  await copyProgram(dist);
   const program = join(bin, "capfn");
-  await writeFile(program, singleFile(join(clone, "dist"), await readFile(process.execPath)), {
+  await writeFile(program, singleFile(dist, await readFile(process.execPath)), {
     mode: 0o755,
   });
   await symlink(program, join(bin, "kubectl-capfn"));

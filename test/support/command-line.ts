@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
-import { join } from "node:path";
+import { cp } from "node:fs/promises";
+import { dirname, join } from "node:path";
 
 /** What the setup of the API tests has built starts with a tenth of the processor time that the sources take. */
 export const programVariable = "CAPFN_TEST_PROGRAM";
@@ -7,6 +8,11 @@ export const programVariable = "CAPFN_TEST_PROGRAM";
 /** File that Node runs as `capfn`. */
 export function capfnEntry(): string {
   return process.env[programVariable] ?? join(import.meta.dirname, "..", "..", "cli", "capfn.ts");
+}
+
+/** Puts the program that the setup of the API tests has built into a folder, as `npm run build` would. */
+export function copyProgram(dist: string): Promise<void> {
+  return cp(dirname(capfnEntry()), dist, { recursive: true });
 }
 
 export interface Ended {
