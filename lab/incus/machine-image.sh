@@ -43,6 +43,7 @@ part() { # TYPE DIGEST
   jq -n --arg t "$1" --arg d "$2" --argjson s "$(stat -c %s "$layers/blobs/sha256/$2")" '{mediaType: $t, digest: "sha256:\($d)", size: $s}'
 }
 
+# Its program has one processor, like those that systemd starts: see lab.conf.
 image() { # NAME FOLDER PROGRAM
   local layer content config manifest type=application/vnd.oci.image
   tar -C "$2" --owner=0 --group=0 --sort=name -cf "$layers/layer.tar" .
@@ -50,7 +51,7 @@ image() { # NAME FOLDER PROGRAM
   zstd -q -1 --rm "$layers/layer.tar"
   layer=$(blob "$layers/layer.tar.zst")
   jq -n --arg d "sha256:$content" --arg p "/usr/local/bin/$3" '{architecture: "amd64", os: "linux", rootfs: {type: "layers", diff_ids: [$d]},
-    config: {Entrypoint: [$p], Env: ["PATH=/usr/local/bin:/usr/sbin:/usr/bin"]}}' > "$layers/config"
+    config: {Entrypoint: [$p], Env: ["PATH=/usr/local/bin:/usr/sbin:/usr/bin", "GOMAXPROCS=1", "GOGC=200"]}}' > "$layers/config"
   config=$(blob "$layers/config")
   jq -n --argjson c "$(part $type.config.v1+json "$config")" --argjson l "$(part $type.layer.v1.tar+zstd "$layer")" --arg t $type.manifest.v1+json \
     '{schemaVersion: 2, mediaType: $t, config: $c, layers: [$l]}' > "$layers/manifest"

@@ -23,6 +23,23 @@ const proxy = {
 const tellProxy =
   "[ ! -f /run/kubeadm/kubeadm.yaml ] || cat /run/kubeadm/kube-proxy.yaml >> /run/kubeadm/kubeadm.yaml";
 
+const flags = (values: Readonly<Record<string, string>>) => ({
+  extraArgs: Object.entries(values).map(([name, value]) => ({ name, value })),
+});
+
+/** Leaders renew their Leases less often, and keep them when the machine below is busy. */
+const election = { "leader-elect-retry-period": "6s", "leader-elect-renew-deadline": "14s" };
+
+/** Several control planes share this machine, and live for minutes. */
+const clusterConfiguration = {
+  // A worker that is cut off is missed after half a minute.
+  controllerManager: flags({ ...election, "node-monitor-grace-period": "30s" }),
+  scheduler: flags(election),
+  etcd: {
+    local: flags({ "unsafe-no-fsync": "true", "heartbeat-interval": "300", "election-timeout": "1500" }),
+  },
+};
+
 const machine = {
   image: { name: "kubeadm/VERSION" },
   config: { "security.nesting": "true", "limits.cpu": "2", "limits.memory": "3GiB" },
@@ -32,10 +49,7 @@ const machine = {
 /** A cluster with kubeadm in unprivileged containers: a control plane machine and a worker, behind a container with haproxy. */
 export function clusterObjects(name: string, version = `v${nodeVersions.kubernetes}`): NewObject[] {
   const kubeadmConfigSpec = {
-    // A worker that is cut off is missed after half a minute.
-    clusterConfiguration: {
-      controllerManager: { extraArgs: [{ name: "node-monitor-grace-period", value: "30s" }] },
-    },
+    clusterConfiguration,
     initConfiguration: { nodeRegistration: registration },
     joinConfiguration: { nodeRegistration: registration },
     files: [proxy],
