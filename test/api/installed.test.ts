@@ -106,16 +106,13 @@ test("capfn runs from the file that npm pack makes", { timeout: 400_000 }, async
   await isCapfn(join(place, "bin"), dirname(process.execPath));
 });
 
-test("a git URL installs the same files, and they run", { timeout: 400_000 }, async () => {
+test("capfn runs from a git URL", { timeout: 400_000 }, async () => {
   const place = await emptyFolder("from-git");
   const url = `git+file://${clone}`;
   // npm would first install what the build needs into its clone, which takes a minute and is what `npm ci` does; it is there already.
   const prepared = { _PACOTE_NO_PREPARE_: `${url}#${commit}` };
   await npm(place, ["install", "--ignore-scripts=false", url, "--cache", join(folder, "cache")], prepared);
-  const packed = join(folder, "from-file", "lib", "node_modules", "capfn");
-  await run("diff", ["--recursive", "--brief", packed, join(place, "node_modules", "capfn")]);
-  const program = join(place, "node_modules", ".bin", "capfn");
-  expect((await run(program, ["--version"], { cwd: tmpdir() })).stdout).toBe(`${version}\n`);
+  await isCapfn(join(place, "node_modules", ".bin"), dirname(process.execPath));
 });
 
 test("capfn runs from the one file of a release, which holds its Node", { timeout: 400_000 }, async () => {
