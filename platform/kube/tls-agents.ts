@@ -1,8 +1,9 @@
 import { Agent } from "node:http";
 import * as https from "node:https";
-import { createSecureContext, type SecureContext } from "node:tls";
+import type { SecureContext } from "node:tls";
 
 import type { ConnectionConfig } from "#platform/kube/connection-config.ts";
+import { secureContextOf } from "#platform/x509/secure-context.ts";
 
 /** Watches hold their connection for minutes, so they must not take those of requests. */
 export type AgentPool = "requests" | "watches";
@@ -50,7 +51,10 @@ export class TlsAgents {
     if (this.#current === undefined || !sameCredentials(this.#current.credentials, credentials)) {
       this.#retire(this.#current);
       // Read once: every watch has a connection of its own, and reading certificates for each costs more than the rest of it.
-      const secureContext = createSecureContext(credentials);
+      const secureContext = secureContextOf(credentials, {
+        certificate: "the client certificate",
+        key: "the client key",
+      });
       this.#current = {
         credentials,
         agents: {

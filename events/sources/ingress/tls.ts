@@ -4,6 +4,7 @@ import type { IngressConfig } from "#events/sources/ingress/config.ts";
 import type { Clock } from "#platform/process/clock.ts";
 import { plainPem, readText } from "#platform/text.ts";
 import { authoritiesIn } from "#platform/x509/authorities.ts";
+import { secureContextOf } from "#platform/x509/secure-context.ts";
 
 /** Certificate and key as a server uses them, read anew when the files change. */
 export interface TlsFiles {
@@ -17,7 +18,7 @@ export interface TlsFiles {
 
 const LOOK_EVERY_MS = 60_000;
 
-/** Reads the files and keeps looking at them: certificates are replaced while the process runs. Throws when one cannot be read. */
+/** Reads the files and keeps looking at them: certificates are replaced while the process runs. Throws when one cannot be used. */
 export async function openTlsFiles(
   files: NonNullable<IngressConfig["tls"]>,
   clock: Clock,
@@ -55,6 +56,7 @@ async function read({
   clientCaFile,
 }: NonNullable<IngressConfig["tls"]>): Promise<SecureContextOptions> {
   const [cert, key] = [plainPem(await readText(certificateFile)), plainPem(await readText(keyFile))];
+  secureContextOf({ cert, key }, { certificate: certificateFile, key: keyFile });
   return clientCaFile === undefined ? { cert, key } : { cert, key, ca: await authoritiesIn(clientCaFile) };
 }
 

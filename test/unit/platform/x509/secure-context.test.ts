@@ -1,0 +1,41 @@
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { openTlsFiles } from "#events/sources/ingress/tls.ts";
+import { createCertificateAuthority } from "#lab/control-plane/certificates.ts";
+import { TlsAgents } from "#platform/kube/tls-agents.ts";
+import { FakeClock } from "#test/support/fake-clock.ts";
+
+const pair = () => createCertificateAuthority("test", Date.parse("2026-01-01"), 1);
+const [own, other] = [await pair(), await pair()];
+const withoutLine = (pem: string): string => pem.split("\n").toSpliced(2, 1).join("\n");
+
+describe.each([
+  [
+    "a certificate that has lost a line",
+    withoutLine(own.certPem),
+    own.keyPem,
+    /(crt|certificate) is no whole/,
+  ],
+  ["a key that has lost a line", own.certPem, withoutLine(own.keyPem), /key is no whole private key/],
+  [
+    "the key of another certificate",
+    own.certPem,
+    other.keyPem,
+    /key does not belong to .*(crt|certificate);/,
+  ],
+])("%s is named", (_case, cert, key, message) => {
+  test("in a kubeconfig", async () => {
+    const config = { connection: "a", server: "https://127.0.0.1:9", clientCertPem: cert, clientKeyPem: key };
+    await expect(new TlsAgents(config).lease("requests")).rejects.toThrow(message);
+  });
+
+  test("in the files of the ingress", async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), "capfn-pair-"));
+    const files = { certificateFile: join(folder.path, "tls.crt"), keyFile: join(folder.path, "tls.key") };
+    await writeFile(files.certificateFile, cert);
+    await writeFile(files.keyFile, key);
+    await expect(openTlsFiles(files, new FakeClock(), () => undefined)).rejects.toThrow(message);
+  });
+});
