@@ -9,8 +9,6 @@ export const ADMIN = "incus-admin";
 
 /** The name of the instance, by which capfn and the Node find each other. */
 const registration = {
-  // Of a host with cgroup v1; elsewhere there is nothing to ignore.
-  ignorePreflightErrors: ["SystemVerification"],
   kubeletExtraArgs: [{ name: "provider-id", value: "lxc:///{{ v1.local_hostname }}" }],
 };
 

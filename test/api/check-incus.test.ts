@@ -158,13 +158,14 @@ describe.skipIf("missing" in here)("commands on a real LXD", () => {
         ...`generate --on incus --apply --name new --namespace ${namespace} --identity-secret ${secret}`.split(
           " ",
         ),
-        ..."--image absent --profiles default,slow --load-balancer external=10.0.0.1 --privileged".split(" "),
+        ..."--image absent --profiles default,slow --load-balancer lxc=unknown --privileged".split(" "),
       );
     const { code, stderr } = await generate("incus");
     expect(code).toBe(1);
     expect(stderr).toContain("nothing was applied");
     expect(stderr).toMatch(/FAILED +profile slow: there is none/);
     expect(stderr).toMatch(/FAILED +image absent: the server has none/);
+    expect(stderr).toMatch(/FAILED +image unknown: the server has none/);
     expect(stderr).toContain("restricted.containers.privilege=allow");
     expect((await generate("none")).stderr).toMatch(/there is none\n +capfn identity --on incus/);
     expect(await management.get(clusters, { namespace, name: "new" })).toBeUndefined();

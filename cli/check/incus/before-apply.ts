@@ -22,11 +22,16 @@ export async function newClusterFindings(
 
 /** What the ClusterClass makes of the options, as far as it is checked. */
 function needsOf({ loadBalancer, privileged, profiles, image, k8sVersion }: IncusOptions): IncusNeeds {
-  const isInstance = "lxc" in loadBalancer || "oci" in loadBalancer;
-  const spec = { unprivileged: !privileged, loadBalancer: isInstance ? loadBalancer : { external: {} } };
+  const spec = { unprivileged: !privileged, loadBalancer: balancerOf(loadBalancer) };
   return {
     cluster: lxcClusterView.schema.parse({ spec }),
     machines: [{ profiles, image: { name: image } }],
     versions: [k8sVersion],
   };
+}
+
+/** Only one that is an instance needs something of the server. */
+function balancerOf({ lxc, oci }: IncusOptions["loadBalancer"]): object {
+  if (lxc !== undefined) return { lxc: { instanceSpec: { image: { name: lxc["image"] ?? "" } } } };
+  return oci === undefined ? { external: {} } : { oci };
 }

@@ -14,18 +14,21 @@ import type { Answers } from "#cli/cluster-yaml/options.ts";
 const LONGEST_NAME = 48;
 
 /** `kube-vip=10.0.42.1` as the ClusterClass takes it; undefined when it is none. */
-export function loadBalancerOf(given: string): Readonly<Record<string, object>> | undefined {
+export function loadBalancerOf(
+  given: string,
+): Readonly<Record<string, Readonly<Record<string, string>>>> | undefined {
   const [kind = "", where] = given.split("=");
-  if (kind === "lxc" || kind === "oci") return where === undefined ? { [kind]: {} } : undefined;
+  if (where === undefined) return kind === "lxc" || kind === "oci" ? { [kind]: {} } : undefined;
+  // An address is a mistake: the instance gets its own.
+  if (kind === "lxc") return /^\S+$/.test(where) && !isIp(where) ? { lxc: { image: where } } : undefined;
   if (kind === "ovn") {
-    const [host = "", networkName, ...more] = listed(where ?? "");
+    const [host = "", networkName, ...more] = listed(where);
     return isIp(host) && networkName !== undefined && more.length === 0
       ? { ovn: { host, networkName } }
       : undefined;
   }
-  const host = where ?? "";
   const isKnown = kind === "kube-vip" || kind === "external";
-  return isKnown && (isIp(host) || isSubdomain(host)) ? { [kind]: { host } } : undefined;
+  return isKnown && (isIp(where) || isSubdomain(where)) ? { [kind]: { host: where } } : undefined;
 }
 
 const schema = z.object({
@@ -56,7 +59,7 @@ const schema = z.object({
   flavor: text("flavor", "a size such as c2-m4", (given) => /^[\w.-]+$/.test(given)).default("c2-m4"),
   loadBalancer: text(
     "loadBalancer",
-    "lxc, oci, kube-vip=<address>, ovn=<address>,<network> or external=<address>",
+    "lxc, lxc=<image>, oci, kube-vip=<address>, ovn=<address>,<network> or external=<address>",
     (given) => loadBalancerOf(given) !== undefined,
   )
     .transform((given) => loadBalancerOf(given) ?? {})

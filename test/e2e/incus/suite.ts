@@ -5,6 +5,7 @@ import { clusterDeleted } from "#test/e2e/incus/cluster-deleted.ts";
 import { clusterUp } from "#test/e2e/incus/cluster-up.ts";
 import { controlPlaneOne } from "#test/e2e/incus/control-plane-one.ts";
 import { controlPlaneThree } from "#test/e2e/incus/control-plane-three.ts";
+import { generated } from "#test/e2e/incus/generated.ts";
 import { moved } from "#test/e2e/incus/moved.ts";
 import { olderKubernetes } from "#test/e2e/incus/older-kubernetes.ts";
 import { upgraded } from "#test/e2e/incus/upgraded.ts";
@@ -24,6 +25,7 @@ const scenarios: readonly Scenario<OnIncus>[] = [
   upgraded,
   moved,
   clusterDeleted,
+  generated,
 ];
 
 /** Each daemon plays a share of the scenarios, unless all are asked for. */

@@ -49,6 +49,9 @@ describe("a cluster on LXD or Incus from flags", () => {
 
   it.each([
     ["lxc", { lxc: {} }],
+    ["lxc=mirror/haproxy", { lxc: { image: "mirror/haproxy" } }],
+    ["lxc=", undefined],
+    ["oci=haproxy", undefined],
     ["kube-vip=10.0.42.1", { "kube-vip": { host: "10.0.42.1" } }],
     ["ovn=10.0.42.1,ovn0", { ovn: { host: "10.0.42.1", networkName: "ovn0" } }],
     ["external=api.example.com", { external: { host: "api.example.com" } }],
