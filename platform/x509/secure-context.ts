@@ -15,18 +15,18 @@ export function secureContextOf(options: SecureContextOptions, names: PairNames)
   try {
     return createSecureContext(options);
   } catch (cause) {
-    const problem = problemWith(options, names);
+    const problem = pairProblem(options, names);
     throw problem === undefined ? cause : new Error(problem, { cause });
   }
 }
 
-function problemWith({ cert, key }: SecureContextOptions, names: PairNames): string | undefined {
+/** What keeps a certificate and its key from being used, with the fix; undefined when nothing does. */
+export function pairProblem({ cert, key }: SecureContextOptions, names: PairNames): string | undefined {
+  if (isTaken({ cert, key })) return undefined;
   if (!isTaken({ cert })) return `${names.certificate} is no whole certificate in PEM; copy it again`;
   if (!isTaken({ key }))
     return `${names.key} is no whole private key in PEM, or has a passphrase; copy it again, without one`;
-  if (!isTaken({ cert, key }))
-    return `${names.key} does not belong to ${names.certificate}; give both of the same pair`;
-  return undefined;
+  return `${names.key} does not belong to ${names.certificate}; give both of the same pair`;
 }
 
 function isTaken(options: SecureContextOptions): boolean {

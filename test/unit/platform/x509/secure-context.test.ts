@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { openTlsFiles } from "#events/sources/ingress/tls.ts";
 import { createCertificateAuthority } from "#lab/control-plane/certificates.ts";
+import { identitySecret } from "#lab/incus/lxd-identity.ts";
+import { readIncusServer } from "#platform/incus/identity-secret.ts";
 import { TlsAgents } from "#platform/kube/tls-agents.ts";
 import { FakeClock } from "#test/support/fake-clock.ts";
 
@@ -16,19 +18,32 @@ describe.each([
     "a certificate that has lost a line",
     withoutLine(own.certPem),
     own.keyPem,
-    /(crt|certificate) is no whole/,
+    /(crt|certificate)"? is no whole/,
   ],
-  ["a key that has lost a line", own.certPem, withoutLine(own.keyPem), /key is no whole private key/],
+  ["a key that has lost a line", own.certPem, withoutLine(own.keyPem), /key"? is no whole private key/],
   [
     "the key of another certificate",
     own.certPem,
     other.keyPem,
-    /key does not belong to .*(crt|certificate);/,
+    /key"? does not belong to .*(crt|certificate)"?;/,
   ],
 ])("%s is named", (_case, cert, key, message) => {
   test("in a kubeconfig", async () => {
     const config = { connection: "a", server: "https://127.0.0.1:9", clientCertPem: cert, clientKeyPem: key };
     await expect(new TlsAgents(config).lease("requests")).rejects.toThrow(message);
+  });
+
+  test("in the identity Secret of an Incus", () => {
+    const data = {
+      server: "https://127.0.0.1:9",
+      "server-crt": "",
+      "client-crt": cert,
+      "client-key": key,
+      project: "",
+    };
+    const { metadata, ...secret } = identitySecret(data, { namespace: "demo", name: "incus" });
+    const stored = { ...secret, metadata: { ...metadata, uid: "1", resourceVersion: "1" } };
+    expect(() => readIncusServer(stored, "incus")).toThrow(message);
   });
 
   test("in the files of the ingress", async () => {
