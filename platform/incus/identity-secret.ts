@@ -2,7 +2,7 @@ import * as z from "zod";
 import type { KubeObject } from "#platform/kube/resource.ts";
 import { decodeText, plainPem, wrongCase } from "#platform/text.ts";
 import { readCertificate } from "#platform/x509/certificate.ts";
-import { pairProblem } from "#platform/x509/secure-context.ts";
+import { pairProblem } from "#platform/x509/pair-problem.ts";
 
 /** Keys of the Secret: those of Cluster API's provider for LXD and Incus, and two of ours while a successor is being introduced. */
 export const identityKeys = {
@@ -64,7 +64,7 @@ export function readIncusServer(secret: KubeObject, connection: string): IncusSe
   if (certPem === undefined || keyPem === undefined)
     throw unfit('keys "client-crt" and "client-key": are not a certificate and its key (PEM); store both');
   const problem = pairProblem(
-    { cert: certPem, key: keyPem },
+    { certificate: certPem, key: keyPem },
     { certificate: 'key "client-crt"', key: 'key "client-key"' },
   );
   if (problem !== undefined) throw unfit(problem);

@@ -6,6 +6,7 @@ import * as z from "zod";
 import type { ConnectionConfig } from "#platform/kube/connection-config.ts";
 import { readProxyUrl } from "#platform/kube/proxy.ts";
 import { withPlainSpaces, wrongCase } from "#platform/text.ts";
+import { pairProblem } from "#platform/x509/pair-problem.ts";
 
 /** What is wrong with a kubeconfig: the field and the mend, never any of its content. */
 export class KubeconfigError extends Error {
@@ -270,9 +271,17 @@ function userPart(
   }
   return {
     token: has(token) ? token : undefined,
-    clientCertPem: has(certData) ? certificate(`${where}: client-certificate-data`, certData) : undefined,
-    clientKeyPem: has(keyData) ? privateKey(`${where}: client-key-data`, keyData) : undefined,
+    ...(has(certData) && has(keyData) ? clientPair(where, certData, keyData) : {}),
   };
+}
+
+function clientPair(where: string, certData: string, keyData: string) {
+  const names = { certificate: "client-certificate-data", key: "client-key-data" };
+  const clientCertPem = certificate(`${where}: ${names.certificate}`, certData);
+  const clientKeyPem = privateKey(`${where}: ${names.key}`, keyData);
+  const problem = pairProblem({ certificate: clientCertPem, key: clientKeyPem }, names);
+  if (problem !== undefined) throw new KubeconfigError(`${where}: ${problem}`);
+  return { clientCertPem, clientKeyPem };
 }
 
 function certificate(where: string, data: string): string {

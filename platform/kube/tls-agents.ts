@@ -1,9 +1,9 @@
 import { Agent } from "node:http";
 import * as https from "node:https";
-import type { SecureContext } from "node:tls";
+import { createSecureContext, type SecureContext } from "node:tls";
 
 import type { ConnectionConfig } from "#platform/kube/connection-config.ts";
-import { secureContextOf } from "#platform/x509/secure-context.ts";
+import { pairProblem } from "#platform/x509/pair-problem.ts";
 
 /** Watches hold their connection for minutes, so they must not take those of requests. */
 export type AgentPool = "requests" | "watches";
@@ -49,12 +49,10 @@ export class TlsAgents {
   async lease(pool: AgentPool, fresh = false): Promise<AgentLease> {
     const credentials = await this.#credentials(fresh);
     if (this.#current === undefined || !sameCredentials(this.#current.credentials, credentials)) {
+      checkPair(credentials);
       this.#retire(this.#current);
       // Read once: every watch has a connection of its own, and reading certificates for each costs more than the rest of it.
-      const secureContext = secureContextOf(credentials, {
-        certificate: "the client certificate",
-        key: "the client key",
-      });
+      const secureContext = createSecureContext(credentials);
       this.#current = {
         credentials,
         agents: {
@@ -127,6 +125,15 @@ export class TlsAgents {
     generation.agents.requests.destroy();
     generation.agents.watches.destroy();
   }
+}
+
+function checkPair({ cert, key }: Credentials): void {
+  if (cert === undefined || key === undefined) return;
+  const problem = pairProblem(
+    { certificate: cert, key },
+    { certificate: "the client certificate", key: "the client key" },
+  );
+  if (problem !== undefined) throw new Error(problem);
 }
 
 function sameCredentials(one: Credentials, other: Credentials): boolean {

@@ -4,7 +4,7 @@ import type { IngressConfig } from "#events/sources/ingress/config.ts";
 import type { Clock } from "#platform/process/clock.ts";
 import { plainPem, readText } from "#platform/text.ts";
 import { authoritiesIn } from "#platform/x509/authorities.ts";
-import { secureContextOf } from "#platform/x509/secure-context.ts";
+import { pairProblem } from "#platform/x509/pair-problem.ts";
 
 /** Certificate and key as a server uses them, read anew when the files change. */
 export interface TlsFiles {
@@ -56,7 +56,8 @@ async function read({
   clientCaFile,
 }: NonNullable<IngressConfig["tls"]>): Promise<SecureContextOptions> {
   const [cert, key] = [plainPem(await readText(certificateFile)), plainPem(await readText(keyFile))];
-  secureContextOf({ cert, key }, { certificate: certificateFile, key: keyFile });
+  const problem = pairProblem({ certificate: cert, key }, { certificate: certificateFile, key: keyFile });
+  if (problem !== undefined) throw new Error(problem);
   return clientCaFile === undefined ? { cert, key } : { cert, key, ca: await authoritiesIn(clientCaFile) };
 }
 

@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -158,6 +159,15 @@ describe("a kubeconfig in a Secret", () => {
       "a key that is none",
       /not an unencrypted PEM private key/,
       (c) => (c.users[0]!.user["client-key-data"] = base64("hunter2")),
+    ],
+    [
+      "the key of another certificate",
+      /client-key-data does not belong to client-certificate-data/,
+      (c) => {
+        const { privateKey } = generateKeyPairSync("ed25519");
+        const pem = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+        c.users[0]!.user["client-key-data"] = base64(pem);
+      },
     ],
     ["a token with a line break", /token has spaces/, (c) => (c.users[0]!.user["token"] = "hunter2\nx: y")],
     ["no credentials", /has no credentials/, (c) => (c.users[0]!.user = {})],

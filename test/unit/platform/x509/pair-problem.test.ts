@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from "node:crypto";
 import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,6 +12,8 @@ import { FakeClock } from "#test/support/fake-clock.ts";
 
 const pair = () => createCertificateAuthority("test", Date.parse("2026-01-01"), 1);
 const [own, other] = [await pair(), await pair()];
+const { privateKey } = generateKeyPairSync("ed25519");
+const otherKind = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
 const withoutLine = (pem: string): string => pem.split("\n").toSpliced(2, 1).join("\n");
 
 describe.each([
@@ -27,8 +30,9 @@ describe.each([
     other.keyPem,
     /key"? does not belong to .*(crt|certificate)"?;/,
   ],
+  ["a key of another algorithm", own.certPem, otherKind, /key"? does not belong/],
 ])("%s is named", (_case, cert, key, message) => {
-  test("in a kubeconfig", async () => {
+  test("in the files that a kubeconfig names", async () => {
     const config = { connection: "a", server: "https://127.0.0.1:9", clientCertPem: cert, clientKeyPem: key };
     await expect(new TlsAgents(config).lease("requests")).rejects.toThrow(message);
   });
