@@ -19,8 +19,8 @@ export function loadBalancerOf(
 ): Readonly<Record<string, Readonly<Record<string, string>>>> | undefined {
   const [kind = "", where] = given.split("=");
   if (where === undefined) return kind === "lxc" || kind === "oci" ? { [kind]: {} } : undefined;
-  // An address is a mistake: the instance gets its own.
-  if (kind === "lxc") return /^\S+$/.test(where) && !isIp(where) ? { lxc: { image: where } } : undefined;
+  // An alias on the server. An address is a mistake, as the instance gets its own; so is a prefix such as `capi:`.
+  if (kind === "lxc") return /^[^\s:]+$/.test(where) && !isIp(where) ? { lxc: { image: where } } : undefined;
   if (kind === "ovn") {
     const [host = "", networkName, ...more] = listed(where);
     return isIp(host) && networkName !== undefined && more.length === 0
@@ -59,7 +59,7 @@ const schema = z.object({
   flavor: text("flavor", "a size such as c2-m4", (given) => /^[\w.-]+$/.test(given)).default("c2-m4"),
   loadBalancer: text(
     "loadBalancer",
-    "lxc, lxc=<image>, oci, kube-vip=<address>, ovn=<address>,<network> or external=<address>",
+    "lxc, lxc=<alias of an image on the server>, oci, kube-vip=<address>, ovn=<address>,<network> or external=<address>",
     (given) => loadBalancerOf(given) !== undefined,
   )
     .transform((given) => loadBalancerOf(given) ?? {})

@@ -19,7 +19,7 @@ export const incusFlags: readonly ClusterFlag[] = [
     key: "loadBalancer",
     flags: "--load-balancer <kind>",
     meaning:
-      "with --on incus: lxc, lxc=<image>, oci, kube-vip=<address>, ovn=<address>,<network> or external=<address> (default: lxc)",
+      "with --on incus: lxc, lxc=<image alias>, oci, kube-vip=<address>, ovn=<address>,<network> or external=<address> (default: lxc)",
   },
   {
     key: "profiles",

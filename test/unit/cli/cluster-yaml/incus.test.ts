@@ -51,6 +51,7 @@ describe("a cluster on LXD or Incus from flags", () => {
     ["lxc", { lxc: {} }],
     ["lxc=mirror/haproxy", { lxc: { image: "mirror/haproxy" } }],
     ["lxc=", undefined],
+    ["lxc=capi:haproxy", undefined],
     ["oci=haproxy", undefined],
     ["kube-vip=10.0.42.1", { "kube-vip": { host: "10.0.42.1" } }],
     ["ovn=10.0.42.1,ovn0", { ovn: { host: "10.0.42.1", networkName: "ovn0" } }],
