@@ -9,7 +9,11 @@ import { type Etcd, startEtcd } from "#lab/control-plane/etcd.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { BASIC_CONTROLLERS } from "#lab/control-plane/kube-controller-manager.ts";
 import { startTogether } from "#lab/control-plane/start-together.ts";
-import { harvesterCrds, type Manifest } from "#lab/control-plane/third-party-manifests.ts";
+import {
+  harvesterCrds,
+  publishedHarvesterCrds,
+  type Manifest,
+} from "#lab/control-plane/third-party-manifests.ts";
 import { generateAdmission } from "#render/admission.ts";
 import { generateCrds } from "#render/crds.ts";
 import { externalRemediation } from "#render/deploy/aggregation.ts";
@@ -30,8 +34,8 @@ export interface LabOptions {
   /** The same for all, or by name of the VM or image. */
   readonly times: SimulatorTimes | ((name: string) => SimulatorTimes);
   /**
-   * Run the real Cluster API core manager; without it somebody else plays its part. `kubeadm`: with the kubeadm providers. `published`: with its kinds in
-   * all their versions, for a person to work with.
+   * Run the real Cluster API core manager; without it somebody else plays its part. `kubeadm`: with the kubeadm providers. `published`: with its kinds,
+   * and Harvester's, in all their versions, for a person to work with.
    */
   readonly core: boolean | "kubeadm" | "published";
   /** Run a workload API server whose Nodes register when VMs run. */
@@ -92,7 +96,10 @@ export async function startLab(host: ControlPlaneHost, options: LabOptions): Pro
     groups: ["system:masters"],
     token: `${name}-token`,
   }));
-  const [crds, coreCrds] = await Promise.all([harvesterCrds(host), coreDefinitions(host, options)]);
+  const [crds, coreCrds] = await Promise.all([
+    options.core === "published" ? publishedHarvesterCrds(host) : harvesterCrds(host),
+    coreDefinitions(host, options),
+  ]);
   const rights = manifestText([externalRemediation()]);
   const own = [...generateCrds().values(), ...generateAdmission().values(), rights].join("---\n");
   const plane = (name: string, more: Pick<ControlPlaneOptions, "controllers" | "endpoint" | "manifests">) =>

@@ -4,7 +4,7 @@ import { cacheDirectory } from "#lab/control-plane/asset-cache.ts";
 import { type BinaryName, builtPlace, findBinary } from "#lab/control-plane/assets.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installPrograms } from "#lab/control-plane/program-archive.ts";
-import { clusterApiManifests, harvesterCrds } from "#lab/control-plane/third-party-manifests.ts";
+import { clusterApiManifests, publishedHarvesterCrds } from "#lab/control-plane/third-party-manifests.ts";
 
 /** Two rows that are built side by side. Programs of one Go module stand in one row: side by side, each would compile the packages they share. */
 const rows: readonly (readonly BinaryName[])[] = [
@@ -17,7 +17,7 @@ export const demoPrograms: readonly BinaryName[] = rows.flat();
 
 /** Reads the definitions that the demo installs out of their Go modules, into the cache. */
 export async function readDemoDefinitions(host: ControlPlaneHost): Promise<void> {
-  await Promise.all([harvesterCrds(host), clusterApiManifests(host)]);
+  await Promise.all([publishedHarvesterCrds(host), clusterApiManifests(host)]);
 }
 
 /**

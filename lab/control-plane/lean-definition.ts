@@ -14,5 +14,6 @@ export function leanDefinition(definition: Manifest): Manifest {
     // A field that is called `description` has a schema, which is no string.
     key === "description" && typeof value === "string" ? undefined : value,
   );
-  return { ...definition, spec: { ...spec, versions: JSON.parse(text) as unknown } };
+  const lean: unknown = JSON.parse(text);
+  return { ...definition, spec: { ...spec, versions: lean } };
 }
