@@ -4,20 +4,27 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 /** Files that take minutes. One that is begun last keeps a processor idle until it ends. */
 const LONGEST: readonly string[] = [
   "incus-stories",
+  "image",
   "contract-stories",
   "day2",
   "fault-plans",
-  "remediation-control-plane",
-  "alertmanager",
-  "image",
-  "standby",
-  "harvester-stories",
+  "installed",
   "view",
+  "typed-pages",
+  "harvester-stories",
   "image-architecture",
   "etcd-remove",
+  "remediation-control-plane",
   "generate-cluster",
-  "upgrade",
+  "install-page",
+  "pools",
+  "incus-instances",
+  "chart-template",
+  "chart-release",
+  "standby",
   "demo",
+  "upgrade",
+  "alertmanager",
 ];
 
 /** Begins with the longest files; the others follow as Vitest has them. */

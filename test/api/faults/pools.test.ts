@@ -84,8 +84,8 @@ test(
     const poolWrites = director.trace
       .slice(before)
       .filter((entry) => entry.at === "call" && entry.verb === "patch" && entry.resource === "ippools");
-    // Fewer than one for each machine. How many share a write depends on how busy this machine is; `npm run bench` counts them when it is not.
-    expect(poolWrites.length).toBeLessThan(40);
+    // How many of the 40 share a write depends on how busy this machine is; `npm run bench` counts them when it is not.
+    expect(poolWrites.length).toBeLessThanOrEqual(30);
     await play.rest();
     expect(new Set(held(play, "pool").values()).size).toBe(100);
     expectSound(play);
