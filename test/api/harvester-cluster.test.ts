@@ -64,6 +64,7 @@ test("from nothing to an endpoint, a load balancer, and nothing again [check 27]
   await expect
     .poll(async () => uids.includes((await look.on(loadBalancers))?.metadata.uid), { timeout: 30_000 })
     .toBe(false);
+  await play.rest();
   await H.mergePatch(loadBalancers, look.at, { spec: { listeners: null, description: "mine" } });
   await play.rest();
   expect(await look.on(loadBalancers)).toMatchObject({

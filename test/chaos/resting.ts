@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { namespaces } from "#platform/kube/resources.ts";
 import type { Director } from "#test/chaos/director.ts";
 import { type History, NotReached } from "#test/chaos/history.ts";
 import type { LeapingClock } from "#test/chaos/leaping-clock.ts";
@@ -48,18 +49,32 @@ export function leapWhenNothingHappens(
   }, 20);
 }
 
-/** Resolves when all operators are idle, nobody waits for an answer, and nothing has changed for so long. */
+/**
+ * Resolves when, since the call, all operators have been idle and nothing has changed for so long. A write may be answered before the watches
+ * tell of it, and a server that gets no turn tells of nothing: so the quiet counts only once every server has answered after it.
+ */
 export async function rest(
   { theatre, names, history, director, lives }: RunningTrial,
   quietMs: number,
 ): Promise<void> {
   const deadline = performance.now() + LONGEST_REST_MS;
+  let busyAt = performance.now();
+  const isQuiet = (): boolean => {
+    if (director.pending > 0 || !lives.idle || !theatre.isQuiet(names.id)) busyAt = performance.now();
+    return performance.now() - Math.max(history.lastAt, busyAt) > quietMs;
+  };
   while (performance.now() < deadline) {
-    const quiet = performance.now() - history.lastAt > quietMs && theatre.isQuiet(names.id);
-    if (quiet && director.pending === 0 && lives.idle) return;
+    const wasQuiet = isQuiet();
+    if (wasQuiet) await hearFromServers(theatre);
     await sleep(15);
+    if (wasQuiet && isQuiet()) return;
   }
   throw new NotReached(
     `no rest within ${LONGEST_REST_MS} ms: ${JSON.stringify(lives.operator?.hub.figures())}`,
   );
+}
+
+/** A read that goes through etcd, as every event of a watch does. */
+async function hearFromServers({ clients }: Theatre): Promise<void> {
+  await Promise.all(Object.values(clients).map((client) => client.get(namespaces, { name: "default" })));
 }
