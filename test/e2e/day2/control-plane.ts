@@ -5,7 +5,7 @@ import { events, harvesterMachines, machines, secrets } from "#platform/kube/res
 import { clusterManifests, conditionsOf, machineManifests } from "#test/e2e/day2/machines.ts";
 import type { Day2 } from "#test/e2e/day2/stage.ts";
 import { until } from "#test/e2e/until.ts";
-import { startEtcdCluster, type TestEtcdCluster } from "#test/support/etcd-cluster.ts";
+import { startEtcdCluster, type TestEtcdCluster, type TestMember } from "#test/support/etcd-cluster.ts";
 
 /** The annotation by which Cluster API waits with a Machine until its etcd member is gone. */
 const HOOK = "pre-terminate.delete.hook.machine.cluster.x-k8s.io/capfn-etcd";
@@ -28,6 +28,21 @@ const eventSchema = z.looseObject({
   reason: z.string(),
   involvedObject: z.looseObject({ name: z.string() }),
 });
+
+/** The member that leads. On a busy machine there may be an election at any time. */
+export function leaderOf(etcd: TestEtcdCluster): Promise<TestMember> {
+  return until("etcd has a leader", () => etcd.leader().catch(() => undefined));
+}
+
+/** Names of the members, as this one lists them. A read that a new leader has cut off is made again. */
+export async function listedBy(member: TestMember): Promise<readonly string[]> {
+  try {
+    return (await member.client.members()).members.map(({ name }) => name);
+  } catch (error) {
+    if (!String(error).includes("leader changed")) throw error;
+    return listedBy(member);
+  }
+}
 
 /**
  * The members listen on loopback addresses, which no VM can have: so somebody else provides these machines, as the annotation

@@ -1,4 +1,4 @@
-import { startControlPlane } from "#test/e2e/day2/control-plane.ts";
+import { leaderOf, listedBy, startControlPlane } from "#test/e2e/day2/control-plane.ts";
 import type { Day2 } from "#test/e2e/day2/stage.ts";
 import type { Scenario } from "#test/e2e/scenario.ts";
 import { claim, until } from "#test/e2e/until.ts";
@@ -10,10 +10,10 @@ export const etcdRefused: Scenario<Day2> = {
   play: async (stage) => {
     await using play = await startControlPlane(stage, "refused");
     const { etcd } = play;
-    const leader = await etcd.leader();
+    const leader = await leaderOf(etcd);
     const [frozen, witness] = etcd.members.filter((each) => each !== leader);
     if (frozen === undefined || witness === undefined) throw new Error("there are not three members");
-    const count = async () => (await witness.client.members()).members.length;
+    const count = async () => (await listedBy(witness)).length;
 
     frozen.process.signal("STOP");
     await play.remove(leader.name);

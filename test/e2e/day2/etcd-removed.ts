@@ -1,4 +1,4 @@
-import { startControlPlane } from "#test/e2e/day2/control-plane.ts";
+import { leaderOf, listedBy, startControlPlane } from "#test/e2e/day2/control-plane.ts";
 import type { Day2 } from "#test/e2e/day2/stage.ts";
 import type { Scenario } from "#test/e2e/scenario.ts";
 import { claim, until } from "#test/e2e/until.ts";
@@ -10,18 +10,10 @@ export const etcdRemoved: Scenario<Day2> = {
   play: async (stage) => {
     await using play = await startControlPlane(stage, "removed");
     const { etcd } = play;
-    const leader = await etcd.leader();
+    const leader = await leaderOf(etcd);
     const [second, last] = etcd.members.filter((each) => each !== leader);
     if (second === undefined || last === undefined) throw new Error("there are not three members");
-    /** A read that a new leader has cut off is made again. */
-    const listed = async (): Promise<readonly string[]> => {
-      try {
-        return (await last.client.members()).members.map(({ name }) => name);
-      } catch (error) {
-        if (!String(error).includes("leader changed")) throw error;
-        return listed();
-      }
-    };
+    const listed = () => listedBy(last);
 
     // Two at once: one goes after the other, and neither takes the quorum along.
     await Promise.all([play.remove(leader.name), play.remove(second.name)]);

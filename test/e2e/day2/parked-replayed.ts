@@ -37,8 +37,11 @@ export const parkedReplayed: Scenario<Day2> = {
     await until("nothing is parked", async () =>
       (await capfn.type("parked", "-n", NAMESPACE)).includes("nothing is parked"),
     );
-    const { VMProvisioningReady: provisioning } = await conditionsOf(stage, harvesterMachines, MACHINE);
-    claim("the condition no longer tells of the name", provisioning?.reason !== "VMNameTaken");
+    // Another function writes it, when a watch has told of the VM.
+    await until("the condition no longer tells of the name", async () => {
+      const { VMProvisioningReady: provisioning } = await conditionsOf(stage, harvesterMachines, MACHINE);
+      return provisioning?.reason !== "VMNameTaken";
+    });
     return `${said.split("\n")[0] ?? ""}: instance ${instance} runs`;
   },
 };
