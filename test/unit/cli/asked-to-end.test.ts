@@ -115,9 +115,7 @@ describe("capfn run that is asked to end", { timeout: 30_000 }, () => {
     });
     await expect.poll(() => made.server.requests.length).toBe(1);
     expect(await made.health("/readyz")).toBe(503);
-    await expect
-      .poll(() => made.server.requests.some(({ query }) => query.has("watch")), { timeout: 8_000 })
-      .toBe(true);
+    await expect.poll(() => made.server.requests.some(({ query }) => query.has("watch"))).toBe(true);
     made.ask();
     await made.ended;
   });
@@ -163,7 +161,7 @@ describe("capfn run without its resource types", { timeout: 30_000 }, () => {
   it("waits elsewhere, and /readyz says for what", async () => {
     const made = await start(withoutMachines);
     await expect
-      .poll(() => made.readiness().catch(() => ""), { timeout: 8_000 })
+      .poll(() => made.readiness().catch(() => ""))
       .toContain("the cluster has no resource type harvestermachines.infrastructure.cluster.x-k8s.io");
     made.ask();
     await made.ended;

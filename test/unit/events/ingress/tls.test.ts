@@ -7,7 +7,7 @@ import { parseIngressConfig } from "#events/sources/ingress/config.ts";
 import { openIngress, type OpenIngress } from "#events/sources/ingress/open.ts";
 import { createCertificateAuthority, type CertificateFiles } from "#lab/control-plane/certificates.ts";
 import { FakeApi } from "#test/support/fake-api.ts";
-import { FakeClock, settle } from "#test/support/fake-clock.ts";
+import { FakeClock } from "#test/support/fake-clock.ts";
 import { sentAlert, webhook } from "#test/support/ingress-bench.ts";
 
 let directory: string;
@@ -92,10 +92,8 @@ it("serves a new certificate without a restart, and keeps the old one while the 
   await utimes(join(directory, "tls.crt"), 1, 1);
   const look = async () => {
     await clock.advance(60_001);
-    for (let n = 0; n < 20; n += 1) {
-      await new Promise((resolve) => setTimeout(resolve, 10));
-      await settle();
-    }
+    // The next look is scheduled when this one has ended.
+    await expect.poll(() => clock.pending).toBe(1);
   };
   await look();
   expect((await post(alertmanager)).server).toBe("first");

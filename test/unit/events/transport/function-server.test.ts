@@ -1,9 +1,10 @@
+import { once } from "node:events";
 import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { DeadlinePassed } from "#events/hub/attempts.ts";
 import type { Verify } from "#events/transport/callers.ts";
 import { RunnerFault } from "#events/transport/runner.ts";
@@ -17,6 +18,13 @@ function counted() {
   let runs = 0;
   const fn = widgetFunction({ handle: () => ((runs += 1), Promise.resolve(done())) });
   return { fn, runs: () => runs };
+}
+
+/** Counts the requests from now on whose answer has begun: a function's begins when it has taken the step up. */
+function begunAnswers(): () => number {
+  const fetched = vi.spyOn(globalThis, "fetch");
+  onTestFinished(() => fetched.mockRestore());
+  return () => fetched.mock.settledResults.filter(({ type }) => type === "fulfilled").length;
 }
 
 /** Somebody who answers every request alike, in the place of a function. */
@@ -193,9 +201,10 @@ describe("functions behind HTTP", () => {
     });
     const url = await served(stage(), [fn]);
     const dispatch = await dispatchOf(fn);
+    const begun = begunAnswers();
     const both = [over(url).run(dispatch), over(url).run(dispatch)];
     await expect.poll(() => runs).toBe(1);
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await expect.poll(begun).toBe(2);
     gate.resolve();
     const said = await Promise.all(both);
     expect(said.map(({ outcomes }) => [...outcomes.keys()])).toEqual([["uid-one"], ["uid-one"]]);
@@ -215,10 +224,11 @@ describe("functions behind HTTP", () => {
     });
     const url = await served(stage(), [fn]);
     const gone = new AbortController();
+    const begun = begunAnswers();
     const first = over(url).run(await dispatchOf(fn, { signal: gone.signal }));
     await expect.poll(() => runs).toBe(1);
     const second = over(url).run(await dispatchOf(fn));
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await expect.poll(begun).toBe(2);
     gone.abort(new Error("tried again"));
     await first;
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -312,10 +322,13 @@ describe("the hub's side of functions behind HTTP", () => {
     await new Promise<void>((resolve) => hanging.listen(0, "127.0.0.1", resolve));
     const url = `http://127.0.0.1:${(hanging.address() as AddressInfo).port}`;
     const { fn } = counted();
+    const begun = begunAnswers();
     const until = async (path: string, reason: Error) => {
       const end = new AbortController();
+      const before = begun();
       const run = over(`${url}${path}`).run(await dispatchOf(fn, { signal: end.signal }));
-      await new Promise((resolve) => setTimeout(resolve, 200));
+      await once(hanging, "request");
+      if (path === "/begun") await expect.poll(begun).toBe(before + 1);
       end.abort(reason);
       return run;
     };

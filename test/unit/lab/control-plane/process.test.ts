@@ -56,10 +56,11 @@ test("stop ends the program before it resolves", async () => {
 });
 
 test("stop with a grace period lets the program end by itself", async () => {
+  const trapped = join(directory, "trapped");
   const program = start(
-    `trap 'echo bye > ${join(directory, "bye")}; exit 0' TERM; while :; do sleep 0.05; done`,
+    `trap 'echo bye > ${join(directory, "bye")}; exit 0' TERM; : > ${trapped}; while :; do sleep 0.05; done`,
   );
-  await startedPid();
+  await expect.poll(() => existsSync(trapped)).toBe(true);
   await program.stop(5_000);
   expect(await readFile(join(directory, "bye"), "utf8")).toBe("bye\n");
 });
@@ -116,9 +117,9 @@ test("the program, its children and its directory are gone when the process that
   const child = Number(await readFile(childPid, "utf8"));
   expect([isRunning(pid), isRunning(child)]).toEqual([true, true]);
   parent.kill("SIGKILL");
-  await expect.poll(() => isRunning(pid), { timeout: 5_000 }).toBe(false);
-  await expect.poll(() => isRunning(child), { timeout: 5_000 }).toBe(false);
-  await expect.poll(() => existsSync(directory), { timeout: 5_000 }).toBe(false);
+  await expect.poll(() => isRunning(pid)).toBe(false);
+  await expect.poll(() => isRunning(child)).toBe(false);
+  await expect.poll(() => existsSync(directory)).toBe(false);
 });
 
 test("a program that ends before it is ready is reported with its exit code and the end of its log", async () => {
