@@ -166,7 +166,10 @@ describe("clusters that are backed up, and restored on another management cluste
         await after.m.delete(harvesterMachines, metadata, { uid: metadata.uid });
         await elsewhere.seen(suffix, (machine) => machine === undefined);
       }
-      expect([...(await elsewhere.snapshot()).keys()].filter((what) => what.includes("md-0"))).toEqual([]);
+      // A disk that is deleted stays until Harvester has taken its protection off.
+      const left = async () =>
+        [...(await elsewhere.snapshot()).keys()].filter((what) => what.includes("md-0"));
+      await expect.poll(left).toEqual([]);
       const pool: Loose = await after.h.get(ipPools, { name: `${name}-vms` });
       expect(pool.status.allocated).toEqual({ "10.50.0.10": `${name}/${name}-cp-7xk2d` });
     },

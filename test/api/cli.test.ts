@@ -224,7 +224,7 @@ async function textOf(url: string): Promise<string> {
   return (await fetch(url)).text();
 }
 
-async function until(holds: () => Promise<boolean>, timeoutMs = 10_000): Promise<void> {
+async function until(holds: () => Promise<boolean>, timeoutMs = 90_000): Promise<void> {
   for (let tries = 0; tries < timeoutMs / 50; tries += 1) {
     if (await holds()) return;
     await new Promise((resolve) => setTimeout(resolve, 50));

@@ -27,7 +27,7 @@ import {
   type Where,
 } from "#test/api/cloud-config-world.ts";
 import { eyes, noEndpoint } from "#test/api/cluster-eyes.ts";
-import { expectSound, faultStage } from "#test/api/faults/stage.ts";
+import { expectSound, expectSoundOnceHeard, faultStage } from "#test/api/faults/stage.ts";
 import * as trial from "#test/chaos/manifests.ts";
 import type { Play } from "#test/chaos/trial.ts";
 import { kubeconfigOf, sharedHarvester } from "#test/support/control-planes.ts";
@@ -46,6 +46,10 @@ async function remove({ names, actor }: Play): Promise<void> {
   const own = await M.get(harvesterClusters, at);
   await M.delete(harvesterClusters, at, { uid: own?.metadata.uid ?? "" });
 }
+
+/** The API server judges a token by accounts and bindings that it hears of by watches of its own. */
+const answerTo = (token: string | undefined, target: string) =>
+  expect.poll(() => triesToken(token ?? "", target, services), SOON);
 
 async function gone(look: ReturnType<typeof credentialsOf>): Promise<void> {
   await expect.poll(() => look.own(), SOON).toBeUndefined();
@@ -79,7 +83,7 @@ test("credentials wait for their ConfigMap, need no right that is not in the pag
     contexts: [{ context: { namespace: names.target } }],
   });
   const token = (await look.token()) ?? "";
-  expect(await triesToken(token, names.target, services)).toBe("allowed");
+  await answerTo(token, names.target).toBe("allowed");
   expect(await triesToken(token, names.target, secrets)).toBe("forbidden");
   expect(await triesToken(token, "kube-system", services)).toBe("forbidden");
   const [before = "", after = ""] = manifests.split(/(?<=type: Opaque\n)/);
@@ -104,7 +108,7 @@ test("credentials wait for their ConfigMap, need no right that is not in the pag
   const last = (await look.token()) ?? "";
   await H.delete(serviceAccounts, account!.metadata, { uid: account!.metadata.uid });
   await expect.poll(async () => ((await look.token()) ?? last) === last, SOON).toBe(false);
-  expect(await triesToken((await look.token()) ?? "", names.target, services)).toBe("allowed");
+  await answerTo(await look.token(), names.target).toBe("allowed");
   // An API server may know a token that was good for some seconds.
   await expect.poll(() => triesToken(last, names.target, services), SOON).toBe("unauthorized");
   // Somebody binds another one.
@@ -123,8 +127,8 @@ test("credentials wait for their ConfigMap, need no right that is not in the pag
   await remove(play);
   await gone(look);
   expect(await look.token()).toBeUndefined();
-  expect(await triesToken(final, names.target, services)).not.toBe("allowed");
-  expectSound(play);
+  await answerTo(final, names.target).not.toBe("allowed");
+  await expectSoundOnceHeard(play);
 });
 
 test("a manifest without the Secret gets one; no longer asked for, all of it goes, and nothing is made again [check 41] [check 43]", async () => {
@@ -186,14 +190,15 @@ test("while Harvester is away nothing is lost, neither of what is made nor of wh
   await M.delete(secrets, at, { uid: secret?.metadata.uid ?? "" });
   // Somebody takes away what holds it.
   await M.mergePatch(secrets, at, { metadata: { finalizers: null } });
-  restore();
   await expect
     .poll(async () => (await look.condition("Deleting"))?.message, SOON)
     .toMatch(/Secret .*identity does not exist/);
+  // Not before: an operator that has yet to hear of it still has the credentials.
+  restore();
   expect((await look.accounts()).length).toBe(1);
   await M.create(secrets, trial.kubeconfigSecret(names, "identity", "kubeconfig", withCa));
   await gone(look);
-  expectSound(play);
+  await expectSoundOnceHeard(play);
 });
 
 /** A cluster of a play, and of other namespaces, without anybody who looks after it yet. */
@@ -232,10 +237,10 @@ test("two clusters of one name in two namespaces that share a target namespace h
   expect(new Set(tokens).size).toBe(2);
   const accounts = [...(await one!.accounts()), ...(await two!.accounts())];
   expect(new Set(accounts.map(({ metadata }) => metadata.name)).size).toBe(2);
-  for (const token of tokens) expect(await triesToken(token ?? "", names.target, services)).toBe("allowed");
+  for (const token of tokens) await answerTo(token, names.target).toBe("allowed");
   await remove(play);
   await gone(one!);
-  expect(await triesToken(tokens[0] ?? "", names.target, services)).not.toBe("allowed");
+  await answerTo(tokens[0], names.target).not.toBe("allowed");
   expect(await triesToken(tokens[1] ?? "", names.target, services)).toBe("allowed");
 });
 
@@ -310,7 +315,7 @@ async function liveWith(disturbance?: Disturbance): Promise<readonly string[]> {
   void died.promise.then(async () => lives.use(await startCloudOperator(where)));
   await ready(look);
   expect([(await look.accounts()).length, (await look.bindings()).length]).toEqual([1, 2]);
-  expect(await triesToken((await look.token()) ?? "", names.target, services)).toBe("allowed");
+  await answerTo(await look.token(), names.target).toBe("allowed");
   await remove(play);
   await gone(look);
   expect(await look.token()).toBeUndefined();

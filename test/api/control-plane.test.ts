@@ -10,6 +10,7 @@ import { isKubeError } from "#platform/kube/errors.ts";
 import { configMaps, namespaces, secrets } from "#platform/kube/resources.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
+import { untilFrozen } from "#test/api/frozen.ts";
 import {
   clientOf,
   newNamespace,
@@ -43,7 +44,7 @@ test("requests are told apart by user in the audit log", async () => {
   const where = (request: { namespace: string | undefined; resource: string | undefined }): boolean =>
     request.namespace === namespace && request.resource === "configmaps";
   await expect.poll(() => countRequests(plane.auditLogPath, { user: "admin", where })).toBe(1);
-  expect(await countRequests(plane.auditLogPath, { user: "capfn", where })).toBe(3);
+  await expect.poll(() => countRequests(plane.auditLogPath, { user: "capfn", where })).toBe(3);
   for await (const request of readAuditLog(plane.auditLogPath)) {
     if (!where(request) || request.user !== "capfn") continue;
     expect(request).toMatchObject({ verb: "get", code: 404, stage: "ResponseComplete", apiGroup: "" });
@@ -79,6 +80,7 @@ test("a frozen API server answers when it is thawed", async () => {
   onTestFinished(() => client.close());
   let answered = false;
   plane.apiServer.suspend();
+  await untilFrozen(plane.directory);
   const asked = client.get(namespaces, { name: "default" }).then((answer) => ((answered = true), answer));
   await new Promise((resolve) => setTimeout(resolve, 300));
   expect(answered).toBe(false);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import * as z from "zod";
 import { identityDocuments } from "#cli/identity/documents.ts";
 import { startLab, type Lab } from "#lab/lab.ts";
@@ -145,6 +145,19 @@ describe("A first cluster, followed to the letter", () => {
     await expect.poll(holds, { timeout: 60_000, interval: 100, message: what }).toBe(true);
   }
 
+  /** The API server hears of roles and bindings by watches of its own, and refuses until then. */
+  async function untilHubMay(resourceAttributes: object): Promise<void> {
+    const { server, caPem, adminToken: token } = lab.management;
+    const path = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+    const spec = { user: "system:serviceaccount:capfn-system:capfn-hub", resourceAttributes };
+    const review = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", spec };
+    const isAllowed = async () =>
+      expect((await call({ server, caPem, token }, "POST", path, review)).body).toMatchObject({
+        status: { allowed: true },
+      });
+    await vi.waitFor(isAllowed, { timeout: 60_000 });
+  }
+
   async function all(client: KubeClient, type: typeof harvesterMachines, namespace?: string) {
     const found: { metadata: { name: string }; [field: string]: unknown }[] = [];
     for await (const object of client.list(type, { namespace })) found.push(object);
@@ -175,6 +188,10 @@ describe("A first cluster, followed to the letter", () => {
     const identity = await kubeconfigOf(lab.harvester, "demo", "capfn");
     await management.create(secrets, secret("harvester-identity", "kubeconfig", identity));
     await management.create(secrets, secret("demo-kubeconfig", "value", lab.workload!.kubeconfig));
+    // One right of each binding.
+    await untilHubMay({ verb: "watch", resource: "secrets" });
+    await untilHubMay({ verb: "create", resource: "secrets" });
+    await untilHubMay({ verb: "create", resource: "configmaps", namespace: "capfn-system" });
     const common = {
       management: parseKubeconfig(
         await kubeconfigOf(lab.management, "capfn-system", "capfn-hub"),
@@ -257,7 +274,7 @@ describe("A first cluster, followed to the letter", () => {
     for (const type of [harvesterMachines, harvesterClusters, machineDeployments])
       expect(await all(management, type, "demo")).toEqual([]);
     for (const type of [virtualMachines, persistentVolumeClaims])
-      expect(await all(harvester, type, "demo")).toEqual([]);
+      await expect.poll(() => all(harvester, type, "demo")).toEqual([]);
     const left = (await all(harvester, secrets, "demo")).map(({ metadata }) => metadata.name);
     expect(left).toEqual(["capfn-token"]);
     const pool = z

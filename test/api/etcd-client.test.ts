@@ -4,6 +4,7 @@ import { EtcdError, grpcCodes } from "#platform/etcd/errors.ts";
 import { callByGrpc } from "#platform/etcd/grpc.ts";
 import { sleep, systemClock } from "#platform/process/clock.ts";
 import { issueClientCertificate } from "#platform/x509/client-certificate.ts";
+import { freeze } from "#test/api/frozen.ts";
 import { createAuthority, startEtcdCluster, type TestEtcdCluster } from "#test/support/etcd-cluster.ts";
 import { etcdProgramsHere } from "#test/support/etcd-programs.ts";
 
@@ -111,7 +112,7 @@ describe.each(programs)("the client of an etcd member: $title", (program) => {
 
   test("waits no longer than its time limit for a member that hangs, and sends nothing after its signal", async () => {
     const frozen = cluster.member("a");
-    frozen.process.signal("STOP");
+    await freeze(frozen);
     const hasty = createEtcdClient({
       url: `https://${frozen.address}:2379`,
       credentials: cluster.credentials,

@@ -4,6 +4,7 @@ import type { Deps } from "#functions/contract/deps.ts";
 import type { Outcome } from "#functions/contract/outcome.ts";
 import { clusters } from "#platform/kube/resources.ts";
 import { systemClock } from "#platform/process/clock.ts";
+import { freeze } from "#test/api/frozen.ts";
 import { cluster as capiCluster, place } from "#test/support/cluster-objects.ts";
 import { startEtcdCluster, type TestEtcdCluster } from "#test/support/etcd-cluster.ts";
 import { etcdProgramsHere } from "#test/support/etcd-programs.ts";
@@ -81,7 +82,7 @@ describe.each(await etcdProgramsHere())("$title", (program) => {
     const alarms = async () => (await etcd.member("cp-2").client.alarms()).map(({ type }) => type);
     await expect.poll(alarms).toContain("NOSPACE");
     const ill = etcd.member("cp-3");
-    ill.process.signal("STOP");
+    await freeze(ill);
     const held = stage();
     // If it was the leader, the others first choose another.
     const outcomeOf = () => run(held).catch(() => undefined);

@@ -4,6 +4,7 @@ import { etcdRemove } from "#functions/cluster-api/etcd-remove/function.ts";
 import type { Outcome } from "#functions/contract/outcome.ts";
 import { machines } from "#platform/kube/resources.ts";
 import { sleep, systemClock } from "#platform/process/clock.ts";
+import { freeze } from "#test/api/frozen.ts";
 import { cluster as capiCluster, place } from "#test/support/cluster-objects.ts";
 import {
   createAuthority,
@@ -130,7 +131,7 @@ describe.concurrent.each(await etcdProgramsHere())("$title:", (program) => {
       const [target = expect.fail(), other = expect.fail()] = play.etcd.members.filter(
         (each) => each !== leader,
       );
-      other.process.signal("STOP");
+      await freeze(other);
       play.deletion(target.name);
       expect(await play.run(target.name)).toMatchObject({ kind: "requeueAfter", reason: "QuorumAtRisk" });
       expect(play.condition(target.name)).toMatchObject({

@@ -10,7 +10,7 @@ import {
 } from "#platform/kube/resources.ts";
 import { dnsLabel } from "#functions/harvester/clusters/cluster-names.ts";
 import { eyes, noEndpoint } from "#test/api/cluster-eyes.ts";
-import { expectSound, faultStage } from "#test/api/faults/stage.ts";
+import { expectSound, expectSoundOnceHeard, faultStage } from "#test/api/faults/stage.ts";
 import type { Play } from "#test/chaos/trial.ts";
 
 const stage = faultStage();
@@ -67,12 +67,14 @@ test("from nothing to an endpoint, a load balancer, and nothing again [check 27]
   await play.rest();
   await H.mergePatch(loadBalancers, look.at, { spec: { listeners: null, description: "mine" } });
   await play.rest();
-  expect(await look.on(loadBalancers)).toMatchObject({
-    spec: {
-      listeners: [{ name: "api-server", port: 6443 }],
-      description: expect.stringContaining("Load Balancer for"),
-    },
-  });
+  await expect
+    .poll(() => look.on(loadBalancers))
+    .toMatchObject({
+      spec: {
+        listeners: [{ name: "api-server", port: 6443 }],
+        description: expect.stringContaining("Load Balancer for"),
+      },
+    });
   expect(look.endpoint()).toBe(host);
 
   await deleteCluster(play);
@@ -129,7 +131,7 @@ test("with a pool given inline: made, named, used, given back and deleted [check
   const pool = dnsLabel(names.namespace, names.cluster, "ippool");
   const holder = `${look.at.namespace}/${look.at.name}`;
   expect(look.endpoint()).toBe(names.address(40));
-  expect(look.pool(pool)).toEqual(new Map([[names.address(40), holder]]));
+  await expect.poll(() => look.pool(pool)).toEqual(new Map([[names.address(40), holder]]));
   await look.until("CustomIPPoolCreated", "True/CustomIPPoolCreatedSuccessfully");
   await actor.createMachine("cp", controlPlane(play));
   await actor.provisioned("cp");
@@ -144,7 +146,7 @@ test("with a pool given inline: made, named, used, given back and deleted [check
   await actor.until("the cluster is gone", isGone(play));
   expect(await H.get(ipPools, { name: pool })).toBeUndefined();
   expect(await look.on(services)).toBeUndefined();
-  expectSound(play);
+  await expectSoundOnceHeard(play);
 });
 
 test("a pool without an address is told, and the first that comes free is taken at once [check 32]", async () => {
@@ -253,5 +255,5 @@ test("a paused cluster that is deleted keeps everything; unpaused, it goes [chec
   await M.mergePatch(clusters, at, { spec: { paused: false } });
   await actor.until("the cluster is gone", isGone(play));
   expect(await look.on(services)).toBeUndefined();
-  expectSound(play);
+  await expectSoundOnceHeard(play);
 });

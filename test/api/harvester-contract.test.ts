@@ -303,9 +303,18 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
     const made = balancer(name.name, { ipam: "dhcp", healthCheck, backendServerSelector });
     await client.create(loadBalancers, made.object);
     const message = (found: unknown) => balancerState(found).ready?.message ?? "";
-    await until(client, loadBalancers, name, (found) => /no running backend servers/.test(message(found)));
+    // What is said between two probes may be gone before the next read: a watch tells of all.
+    const ending = new AbortController();
+    const told: string[] = [];
+    const watching = (async () => {
+      for await (const event of client.watch(loadBalancers, { signal: ending.signal }))
+        if ("object" in event && event.object.metadata.name === name.name) told.push(message(event.object));
+    })().catch(() => undefined);
+    await expect.poll(() => told.join("\n")).toMatch(/no running backend servers/);
     await client.create(virtualMachines, newVm(namespace, "behind"));
-    await until(client, loadBalancers, name, (found) => /not probed as healthy/.test(message(found)));
+    await expect.poll(() => told.join("\n")).toMatch(/not probed as healthy/);
+    ending.abort();
+    await watching;
     await until(client, loadBalancers, name, (found) => balancerState(found).ready?.status === "True");
   });
 });

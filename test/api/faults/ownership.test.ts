@@ -104,6 +104,7 @@ test.each(["paused Cluster", "paused machine whose Cluster has gone"])(
     await prepared(play);
     await actor.createMachine("m1");
     await actor.provisioned("m1");
+    await actor.until("VM, instance, disk and Secret are seen", () => leftOnHarvester(play).length >= 4);
     const before = leftOnHarvester(play);
     const cluster = { namespace: names.namespace, name: names.cluster };
     await M.mergePatch(clusters, cluster, { spec: { paused: true } });

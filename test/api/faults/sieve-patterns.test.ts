@@ -139,9 +139,12 @@ test("S7: what is cleared away follows from labels on Harvester, not from what a
   await prepared(play);
   await actor.createMachine("m1");
   await actor.provisioned("m1");
-  const [disk] = play.history
-    .all("H", "persistentvolumeclaims")
-    .filter(({ metadata }) => metadata.labels?.["capfn.dev/owner-name"] === names.machine("m1"));
+  const disks = () =>
+    play.history
+      .all("H", "persistentvolumeclaims")
+      .filter(({ metadata }) => metadata.labels?.["capfn.dev/owner-name"] === names.machine("m1"));
+  await actor.until("its disk is seen", () => disks().length > 0);
+  const [disk] = disks();
   // A disk that no operator has ever seen, as an attempt that was cut short may leave one.
   const { H } = actor.theatre.clients;
   await H.create(persistentVolumeClaims, {

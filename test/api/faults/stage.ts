@@ -55,6 +55,11 @@ export function expectSound(play: Play, options?: InvariantOptions): void {
   expect(play.violations(options)).toEqual([]);
 }
 
+/** The same for a play that has not rested: each kind has a watch of its own, and what one still has to tell may look like a violation. */
+export async function expectSoundOnceHeard(play: Play): Promise<void> {
+  await expect.poll(() => play.violations()).toEqual([]);
+}
+
 /** The machine as the API server has it now. */
 export async function machineNow({ names, actor }: Play, machine: string): Promise<KubeObject | undefined> {
   return actor.theatre.clients.M.get(harvesterMachines, {

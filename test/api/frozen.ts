@@ -1,0 +1,21 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { vi } from "vitest";
+import type { TestMember } from "#test/support/etcd-cluster.ts";
+
+const run = promisify(execFile);
+
+/** Resolves when the program with this in its arguments is stopped: a signal goes through a shell, which may get its turn late. */
+export async function untilFrozen(argument: string): Promise<void> {
+  const isFrozen = async (): Promise<boolean> => {
+    const { stdout } = await run("ps", ["-ww", "-eo", "stat,args"]);
+    return stdout.split("\n").some((line) => line.startsWith("T") && line.includes(argument));
+  };
+  await vi.waitUntil(isFrozen, { timeout: 60_000 });
+}
+
+/** Freezes a member of etcd, and resolves when it answers no more. */
+export function freeze(member: TestMember): Promise<void> {
+  member.process.signal("STOP");
+  return untilFrozen(`--listen-peer-urls=https://${member.address}:`);
+}
