@@ -167,7 +167,7 @@ test("a lost answer of the allocating write costs no second address; a paused Cl
   await ipam.pause(false);
   await expect.poll(() => ipam.claim("c1"), WAIT).toBeUndefined();
   expect((await ipam.allocated()).size).toBe(0);
-  expect(ipam.releases("c1")).toBe(1);
+  await expect.poll(() => ipam.releases("c1"), WAIT).toBe(1);
   expectSound(play);
 });
 
@@ -252,7 +252,7 @@ test("a machine's claim is served by our own pool, end to end", async () => {
   await actor.gone("m1");
   expect([...(await ipam.allocated()).keys()]).not.toContain(spec.address);
   expect((await ipam.allocated()).size).toBe(1);
-  expect(ipam.releases(`${names.machine("m1")}-address-0`)).toBe(1);
+  await expect.poll(() => ipam.releases(`${names.machine("m1")}-address-0`), WAIT).toBe(1);
   await play.rest();
   expectSound(play);
 });

@@ -55,7 +55,6 @@ async function place(): Promise<Place> {
         folder: "demo/demo-uid",
         signal: new AbortController().signal,
         partBytes: PART,
-        silenceMs: 2_000,
         ...over,
       }),
     unfinished: async () => {
@@ -121,10 +120,10 @@ test.each([MIB, 12 * MIB])(
 type Faults = (what: string, n: number) => S3Fault | undefined;
 
 /** Uploads three parts through a proxy with these faults. */
-async function upload(faults: Faults) {
+async function upload(faults: Faults, over: Partial<FolderOptions> = {}) {
   const at = await place();
   await using proxy = await startS3FaultProxy(server.url, faults);
-  const folder = at.open({ endpoint: proxy.url });
+  const folder = at.open({ ...over, endpoint: proxy.url });
   const error: unknown = await folder.put("a.db", chunks(randomBytes(12 * MIB))).then(
     () => undefined,
     (reason: unknown) => reason,
@@ -153,7 +152,8 @@ test.each<[string, S3Fault]>([
   ["is cut off half way", "half"],
   ["hangs", "silence"],
 ])("a store whose connection %s for good is told, and nothing is left", async (_, fault) => {
-  const outcome = await upload((what) => (what === "PUT part" ? fault : undefined));
+  const over = fault === "silence" ? { silenceMs: 2_000 } : {};
+  const outcome = await upload((what) => (what === "PUT part" ? fault : undefined), over);
   expect(outcome).toMatchObject({
     names: [],
     unfinished: 0,

@@ -216,6 +216,9 @@ describe("parked work", () => {
     expect(await answer("parked", "-n", namespace)).toBe(`nothing is parked in namespace ${namespace}\n`);
 
     const trace = of("trace").find((args) => args.length === 2) ?? [];
+    await until("node-init has followed", async () =>
+      (await answer(...trace, "--hub", hubUrl)).includes("node-init"),
+    );
     const timeline = await answer(...trace, "--hub", hubUrl);
     expect(timeline.split("\n")[0]).toMatch(/^TIME +WHAT +OUTCOME +TOOK +BECAUSE OF +WROTE$/);
     expect(timeline).toContain("Event AttemptsExhausted");
@@ -259,8 +262,10 @@ describe("parked work", () => {
     const before = tries;
     const machine = `machine/${namespace}/patient`;
     await answer("skip", machine, "--function", "vm-create", "--reason", "no room");
-    const why = await answer("why", machine, "--hub", hubUrl);
-    expect(why).toContain("skipped by admin until the spec changes (no room); parked (VMProvisioningFailed)");
+    const why = () => answer("why", machine, "--hub", hubUrl);
+    await expect
+      .poll(why)
+      .toContain("skipped by admin until the spec changes (no room); parked (VMProvisioningFailed)");
     await admin.mergePatch(
       harvesterMachines,
       { namespace, name: "patient" },

@@ -51,8 +51,9 @@ test(
     {
       await using _quota = await startRefusingWebhook(actor.theatre.clients.H, names.target, {
         message,
-        isRefused: (name) => name.includes("full"),
+        isRefused: (name) => name.includes("full") || name.endsWith("-other-try"),
       });
+      await expect.poll(() => refusal(play)).toContain(message);
       await Promise.all([actor.createMachine("full-1"), actor.createMachine("full-2")]);
       for (const name of ["full-1", "full-2"]) {
         await condition(play, name, VMProvisioningReady, {
@@ -143,7 +144,7 @@ test(
   },
 );
 
-/** What the API server says of a VM that is only tried; a policy is in force some moments after it was made. */
+/** What the API server says of a VM that is only tried; a policy or webhook is in force some moments after it was made. */
 async function refusal({ actor, names }: Play): Promise<string> {
   const { H } = actor.theatre.clients;
   const metadata = { name: `${names.id}-other-try`, namespace: names.target };

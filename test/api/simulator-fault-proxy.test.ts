@@ -139,10 +139,12 @@ test("a dropped connection leaves nothing behind", async () => {
 });
 
 test("a black hole answers nobody until it is closed", async () => {
-  await using each = await faulty();
+  // The caller's time counts from the call's arrival, so that it is in the hole before that is closed.
+  const patience = new AbortController();
+  await using each = await faulty({ onCall: () => void setTimeout(() => patience.abort(), 200) });
   const { client, proxy, namespace } = each;
   const close = proxy.blackHole();
-  const signal = AbortSignal.timeout(200);
+  const { signal } = patience;
   await expect(client.create(configMaps, configMap(namespace, "one"), { signal })).rejects.toThrow();
   close();
   await client.create(configMaps, configMap(namespace, "one"));

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import type { KubeObject } from "#platform/kube/resource.ts";
 import {
   nodes,
   persistentVolumeClaims,
@@ -8,6 +7,7 @@ import {
   virtualMachines,
 } from "#platform/kube/resources.ts";
 import { FAST_TIMES } from "#lab/harvester/times.ts";
+import { watchedStates } from "#test/api/watched-states.ts";
 import {
   addresses,
   cloudInit,
@@ -69,13 +69,7 @@ test("a created VM gets its disk, an instance that runs, and the address of its 
 test("an instance passes through every phase, has MAC addresses before it has IP addresses, and few writes are made", async () => {
   await using harvester = await simulatedHarvester();
   const { client, namespace } = harvester;
-  const ending = new AbortController();
-  const states: KubeObject[] = [];
-  const watched = (async () => {
-    for await (const event of client.watch(virtualMachineInstances, { namespace, signal: ending.signal })) {
-      if (event.type === "added" || event.type === "modified") states.push(event.object);
-    }
-  })().catch(() => undefined);
+  const states = await watchedStates(client, virtualMachineInstances, namespace);
   await client.create(secrets, cloudInit(namespace, "vm-1", "10.50.0.12"));
   await client.create(virtualMachines, newVm(namespace, "vm-1"));
   await until(
@@ -85,8 +79,6 @@ test("an instance passes through every phase, has MAC addresses before it has IP
     (vmi) => addresses(vmi).length > 0,
   );
   await expect.poll(() => addresses(states.at(-1))).toEqual(["10.50.0.12"]);
-  ending.abort();
-  await watched;
 
   expect(states.map(phase)).toEqual(["Pending", "Scheduling", "Scheduled", "Running", "Running"]);
   const first = states[3] as { status?: { interfaces?: object[] } } | undefined;
@@ -146,8 +138,10 @@ test("a silent guest agent never reports an address, though the guest runs", asy
     { namespace, name: "vm-1" },
     (vmi) => addresses(vmi).length > 0,
   );
+  const name = { namespace, name: "vm-mute" };
+  await until(client, virtualMachineInstances, name, (vmi) => phase(vmi) === "Running");
   await new Promise((resolve) => setTimeout(resolve, 200));
-  const mute = await client.get(virtualMachineInstances, { namespace, name: "vm-mute" });
+  const mute = await client.get(virtualMachineInstances, name);
   expect(phase(mute)).toBe("Running");
   expect(addresses(mute)).toEqual([]);
 });
@@ -159,10 +153,9 @@ test("an address that blinks goes and comes back unchanged", async () => {
   await client.create(secrets, cloudInit(namespace, "vm-1", "10.50.0.12"));
   await client.create(virtualMachines, newVm(namespace, "vm-1"));
   await until(client, virtualMachineInstances, name, (vmi) => addresses(vmi).length > 0);
+  const states = await watchedStates(client, virtualMachineInstances, namespace);
   await simulator.blinkAddress(name, 100);
-  expect(addresses(await client.get(virtualMachineInstances, name))).toEqual([]);
-  const back = await until(client, virtualMachineInstances, name, (vmi) => addresses(vmi).length > 0);
-  expect(addresses(back)).toEqual(["10.50.0.12"]);
+  await expect.poll(() => states.map(addresses)).toEqual([["10.50.0.12"], [], ["10.50.0.12"]]);
 });
 
 test("a VM whose image does not exist yet has no disk and says so, and starts when the image appears", async () => {

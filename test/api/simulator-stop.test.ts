@@ -6,6 +6,7 @@ import {
   virtualMachines,
 } from "#platform/kube/resources.ts";
 import { FAST_TIMES } from "#lab/harvester/times.ts";
+import { watchedStates } from "#test/api/watched-states.ts";
 import {
   addresses,
   newVm,
@@ -69,10 +70,12 @@ test("a deleted VM is Terminating while its guest stops, then it and its instanc
   await using harvester = await simulatedHarvester({ times: { ...FAST_TIMES, stopAfterMs: 400 } });
   const { client } = harvester;
   const { name, vm, disk } = await runningVm(harvester);
+  const vms = await watchedStates(client, virtualMachines, name.namespace);
+  const instances = await watchedStates(client, virtualMachineInstances, name.namespace);
   const started = performance.now();
   await client.delete(virtualMachines, name, { uid: vm.metadata.uid });
-  await until(client, virtualMachines, name, (object) => printed(object) === "Terminating");
-  await until(client, virtualMachineInstances, name, (vmi) => vmi?.metadata.deletionTimestamp !== undefined);
+  await expect.poll(() => vms.map(printed)).toContain("Terminating");
+  await expect.poll(() => instances.some((vmi) => vmi.metadata.deletionTimestamp !== undefined)).toBe(true);
   await until(client, virtualMachines, name, (object) => object === undefined);
   expect(performance.now() - started).toBeGreaterThanOrEqual(400);
   expect(await client.get(virtualMachineInstances, name)).toBeUndefined();
@@ -103,12 +106,15 @@ test("a disk deleted while its guest runs is gone only after the guest", async (
 });
 
 test("a VM destroyed by force vanishes at once, and its instance follows", async () => {
-  await using harvester = await simulatedHarvester({ times: { ...FAST_TIMES, stopAfterMs: 300 } });
-  const { client, simulator } = harvester;
+  await using harvester = await simulatedHarvester({ times: { ...FAST_TIMES, stopAfterMs: 3_600_000 } });
+  const { client, namespace, simulator } = harvester;
   const { name } = await runningVm(harvester);
   await simulator.destroyVm(name, { force: true });
   expect(await client.get(virtualMachines, name)).toBeUndefined();
   expect(await client.get(virtualMachineInstances, name)).toBeDefined();
+  // The guest stops only under a simulator with short times.
+  await simulator.stop();
+  await using _quick = await simulatedHarvester({ scope: (object) => object.namespace === namespace });
   await until(client, virtualMachineInstances, name, (vmi) => vmi === undefined);
 });
 

@@ -10,13 +10,13 @@ describe.skipIf("missing" in packages)("a host that is not as it should be", () 
   it("is told nothing, not even a user's name, when its key has changed", async () => {
     await using server = await startSshServer();
     (await openSsh(server.target(), never))[Symbol.dispose]();
-    expect(server.log()).toContain("userauth-request");
+    await expect.poll(() => server.log()).toContain("userauth-request");
     const target = server.target();
     await server.changeHostKey();
     const failed = await openSsh(target, never).catch((error: unknown) => error);
     expect(failed).toMatchObject({ reason: "hostKeyChanged" });
     await expect.poll(() => server.log()).toMatch(/Connection (closed|reset) by|Disconnecting|disconnect/i);
-    expect(server.log()).toContain("kex:");
+    await expect.poll(() => server.log()).toContain("kex:");
     expect(server.log()).not.toContain("userauth-request");
     expect(server.log()).not.toContain("service-request");
   });

@@ -27,7 +27,14 @@ import { newNamespace, privateControlPlane, testHost } from "#test/support/contr
 import { ownCrds } from "#test/support/global-setup.ts";
 import { goManager, goWebhooks } from "#test/support/go-manager.ts";
 import { loadMoment, type Moment } from "#test/support/takeover-stage.ts";
-import { isTrue, openStage, openWorld, type Loose, type StageClients } from "#test/support/takeover-world.ts";
+import {
+  isTrue,
+  openStage,
+  openWorld,
+  type Loose,
+  type StageClients,
+  type TakeoverWorld,
+} from "#test/support/takeover-world.ts";
 
 const clock = systemClock();
 const WORKER = "md-0-qk7wz-4fnzr";
@@ -140,8 +147,10 @@ describe.each([{ stored: "v1beta1" }, { stored: "v1alpha1" }] as const)(
     test("and runs, is served on: no VM, disk, cloud-init Secret or pool is written [check 104] [check 105]", async () => {
       await using world = await takeOver(0);
       for (const suffix of ["cp-7xk2d", WORKER, HALF_DELETED]) {
+        await expect
+          .poll(async () => (await world.get(harvesterMachines, suffix)).metadata.finalizers)
+          .toEqual([machineFinalizer]);
         const machine = await world.seen(suffix, ({ status }) => isTrue(status, "Ready"));
-        expect(machine.metadata.finalizers).toEqual([machineFinalizer]);
         expect(machine.status).toMatchObject({ ready: true, initialization: { provisioned: true } });
         expect(machine.status.addresses).toContainEqual({
           type: "InternalIP",
@@ -150,12 +159,12 @@ describe.each([{ stored: "v1beta1" }, { stored: "v1alpha1" }] as const)(
         const vm = await world.get(virtualMachines, suffix);
         expect(machine.spec.providerID).toBe(`harvester://${vm.metadata.uid}`);
       }
-      const cluster: Loose = await clients.m.get(harvesterClusters, {
-        namespace: world.name,
-        name: world.name,
-      });
-      expect(cluster.metadata.finalizers).toEqual([clusterFinalizer]);
-      expect(cluster.status).toMatchObject({ ready: true, initialization: { provisioned: true } });
+      const cluster = (): Promise<Loose> =>
+        clients.m.get(harvesterClusters, { namespace: world.name, name: world.name });
+      await expect.poll(async () => (await cluster()).metadata.finalizers).toEqual([clusterFinalizer]);
+      await expect
+        .poll(async () => (await cluster()).status)
+        .toMatchObject({ ready: true, initialization: { provisioned: true } });
       await world.quiet();
       expect(await world.snapshot()).toEqual(world.before);
       expect(await world.written()).toEqual([]);
@@ -168,8 +177,7 @@ describe.each([{ stored: "v1beta1" }, { stored: "v1alpha1" }] as const)(
       await world.letHarvesterAct();
       await world.seen(HALF_DELETED, (machine) => machine === undefined);
       await world.quiet();
-      const left = await world.snapshot();
-      expect([...left.keys()].filter((what) => what.includes(HALF_DELETED))).toEqual([]);
+      await expect.poll(() => leftOf(world, HALF_DELETED)).toEqual([]);
       const pool: Loose = await clients.h.get(ipPools, { name: `${world.name}-vms` });
       expect(pool.status.allocated).toEqual({
         "10.50.0.10": `${world.name}/${world.name}-cp-7xk2d`,
@@ -196,7 +204,7 @@ describe.each([{ stored: "v1beta1" }, { stored: "v1alpha1" }] as const)(
       const worker = await world.get(harvesterMachines, WORKER);
       await clients.m.delete(harvesterMachines, world.at(WORKER), { uid: worker.metadata.uid });
       await world.seen(WORKER, (machine) => machine === undefined);
-      expect([...(await world.snapshot()).keys()].filter((what) => what.includes(WORKER))).toEqual([]);
+      await expect.poll(() => leftOf(world, WORKER)).toEqual([]);
       const served = await world.seen(
         WITHOUT_ADDRESS,
         ({ status }) => status.initialization?.provisioned === true,
@@ -248,6 +256,11 @@ describe.each([{ stored: "v1beta1" }, { stored: "v1alpha1" }] as const)(
       });
   },
 );
+
+/** What a machine has on Harvester. A deleted disk stays until the storage lets it go. */
+async function leftOf(world: TakeoverWorld, machine: string): Promise<string[]> {
+  return [...(await world.snapshot()).keys()].filter((what) => what.includes(machine));
+}
 
 async function scratch() {
   const path = await mkdtemp(join(tmpdir(), "capfn-takeover-"));

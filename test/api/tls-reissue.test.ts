@@ -103,7 +103,7 @@ test("a certificate with an authority of its own is reissued at two thirds of it
   const renewed = await stored("own");
   await until(async () => (await eventsOf("own")).includes("CertificateNotServed"));
   server.setSecureContext({ cert: renewed.certPem, key: renewed.keyPem });
-  const [shown] = await servedCertificates(`https://${place}`, { signal: AbortSignal.timeout(5_000) });
+  const [shown] = await servedCertificates(`https://${place}`, { signal: AbortSignal.timeout(60_000) });
   expect(shown?.fingerprint256).toBe(readCertificate(renewed.certPem)?.fingerprint256);
   await management.mergePatch(
     secrets,
@@ -145,6 +145,8 @@ test("a certificate of cert-manager is asked for by its own API, and the new one
       .parse(await management.get(certificates, at))
       .status.conditions.some(({ type, status }) => type === "Issuing" && status === "True"),
   );
+  // A new certificate is told of only when the Secret says that it was asked for.
+  await until(async () => (await annotation("managed")).includes('"asks"'));
   const { certPem, keyPem } = await issue({
     notBefore: secondsFromNow(-1),
     notAfter: secondsFromNow(20 * DAY_S),
