@@ -1,10 +1,11 @@
 import type { Deps } from "#functions/contract/deps.ts";
 import type { RemediationView } from "#functions/cluster-api/node-remediate/world.ts";
-import { freshLook } from "#functions/lifecycle/fresh-look.ts";
+import { freshLook, seenAs } from "#functions/lifecycle/fresh-look.ts";
 import { clusterView, machineView } from "#platform/cluster-api/cluster.ts";
-import { nodeView } from "#platform/cluster-api/node.ts";
+import { nodeView, type Node } from "#platform/cluster-api/node.ts";
 import { isFinal, type Remediation } from "#platform/cluster-api/remediation.ts";
 import { isKubeError } from "#platform/kube/errors.ts";
+import { nodes } from "#platform/kube/resources.ts";
 import { workloadConnection, type ResourceView, type Seen } from "#platform/kube/view.ts";
 
 /** The view with all that justifies a step read anew, and what the index does not know: how the guest's host is. */
@@ -45,6 +46,22 @@ export async function freshView(
     },
     hostProblem,
   };
+}
+
+/**
+ * The view with all Nodes of the cluster read anew: the guards against storms and for the quorum count them.
+ *
+ * @throws KubeError when the workload cluster does not answer.
+ */
+export async function withFreshPeers(view: RemediationView, deps: Deps): Promise<RemediationView> {
+  const { machine } = view.related;
+  if (machine === undefined) return view;
+  const cluster = { namespace: machine.meta.namespace ?? "", name: machine.spec.clusterName };
+  const workload = await deps.workload(cluster);
+  const found: Seen<Node>[] = [];
+  for await (const node of workload.list(nodes))
+    found.push(seenAs(nodeView, node, workloadConnection(cluster)));
+  return { ...view, related: { ...view.related, nodes: found } };
 }
 
 async function freshNode(

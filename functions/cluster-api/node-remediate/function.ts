@@ -108,7 +108,7 @@ const rbac: readonly PolicyRule[] = [
   { api: "management", apiGroups: ["cluster.x-k8s.io"], resources: ["clusters"], verbs: ["get"] },
   { api: "management", apiGroups: ["cluster.x-k8s.io"], resources: ["machines"], verbs: ["get", "delete"] },
   { api: "management", apiGroups: ["cluster.x-k8s.io"], resources: ["machines/status"], verbs: ["patch"] },
-  { api: "workload", apiGroups: [""], resources: ["nodes"], verbs: ["get"] },
+  { api: "workload", apiGroups: [""], resources: ["nodes"], verbs: ["get", "list"] },
 ];
 
 /** Remediates the machine a RemediationRequest was found to be about. */

@@ -12,7 +12,7 @@ import {
 } from "#functions/contract/outcome.ts";
 import type { Plan } from "#functions/cluster-api/node-remediate/decision.ts";
 import { takeEffect } from "#functions/cluster-api/node-remediate/effects.ts";
-import { freshView } from "#functions/cluster-api/node-remediate/fresh-view.ts";
+import { freshView, withFreshPeers } from "#functions/cluster-api/node-remediate/fresh-view.ts";
 import { planOf } from "#functions/cluster-api/node-remediate/plan.ts";
 import { reportOf } from "#functions/cluster-api/node-remediate/report.ts";
 import type { RemediationView, RemediationWorld } from "#functions/cluster-api/node-remediate/world.ts";
@@ -38,8 +38,12 @@ export function remediate(own: ResourceView<Remediation>) {
     const fresh = await freshView(event, own, deps);
     if (fresh === undefined) return done();
     const foreign = await foreignTarget(fresh.view, deps);
-    const plan = foreign ?? withoutProof(planOf(fresh.view, { isRequest, now }), fresh.hostProblem);
-    if (plan.do !== "begin" && plan.do !== "act") return conclude(fresh.view, untilToldOf(plan, now), deps);
+    const planFor = (view: RemediationView) =>
+      withoutProof(planOf(view, { isRequest, now }), fresh.hostProblem);
+    const due = foreign ?? planFor(fresh.view);
+    // Only a step is worth a list: in a storm every machine of the cluster has a request.
+    const plan = acts(due) ? planFor(await withFreshPeers(fresh.view, deps)) : due;
+    if (!acts(plan)) return conclude(fresh.view, untilToldOf(plan, now), deps);
     const step = plan.do === "act" ? plan.step : await begin(fresh.view, plan, deps);
     await takeEffect(fresh.view, step, deps);
     return whileItTakesEffect(fresh.view, step, deps);
@@ -127,7 +131,11 @@ async function foreignTarget({ object, related }: RemediationView, deps: Deps): 
 /** What may rest on nothing older than a quorum read: a step, and the word that none is needed or that one was not taken, which nobody takes back. */
 function isFinalOrActs(plan: Plan): boolean {
   if (plan.do === "end") return plan.state === "Skipped";
-  return plan.do === "begin" || plan.do === "act" || (plan.do === "close" && plan.phase === "Succeeded");
+  return acts(plan) || (plan.do === "close" && plan.phase === "Succeeded");
+}
+
+function acts(plan: Plan): plan is Plan & { do: "begin" | "act" } {
+  return plan.do === "begin" || plan.do === "act";
 }
 
 /** What only the step's own reads show may end before any watch tells of it. */

@@ -17,8 +17,9 @@ test("an ill machine is rebooted: the step is written down, then exactly its ins
     steps: [{ name: "Reboot", attempt: 1, state: "Running", reason: "NodeNotReady", uid: "m-1-first" }],
   });
   expect(b.why("RemediationAllowed")).toBe("Allowed");
-  const writes = b.deps.summary().filter((line) => !line.includes(" get "));
-  expect(writes).toEqual([
+  const calls = b.deps.summary().filter((line) => !line.includes(" get "));
+  expect(calls).toEqual([
+    "workload list nodes",
     "management mergePatch remediationrequests/status demo/r",
     "harvester delete virtualmachineinstances vms/m-1",
   ]);
