@@ -69,7 +69,7 @@ export async function runDemo(options: DemoOptions, terminal: Terminal): Promise
     const acts = new Acts({ lab, witness, clock, timeoutMs, headline: lines.headline });
     await acts.begin();
     await acts.goOn();
-    const behind = await leftovers(lab);
+    const behind = await leftovers(lab, clock);
     const sightings = [...witness.machines.values()];
     const [creating, deleting] = await acts.costs();
     const result = resultOf({ sightings, left: behind, creating, deleting });

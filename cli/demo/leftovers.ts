@@ -14,14 +14,20 @@ import {
   virtualMachineInstances,
   virtualMachines,
 } from "#platform/kube/resources.ts";
+import { sleep, type Clock } from "#platform/process/clock.ts";
 
 const poolSchema = z.looseObject({
   status: z.looseObject({ allocated: z.record(z.string(), z.string()).nullish() }).optional(),
 });
 
+/** Longest that Kubernetes is given to lift the protection of deleted disks, ms. */
+const DISKS_MS = 30_000;
+
 /** Everything of the demo that still exists after its cluster is gone; should be nothing. */
-export async function leftovers(lab: Pick<Lab, "client">): Promise<string[]> {
+export async function leftovers(lab: Pick<Lab, "client">, clock: Clock): Promise<string[]> {
   const { management, harvester } = lab.client;
+  const deadline = clock.monotonic() + DISKS_MS;
+  while ((await isDeletingDisks(harvester)) && clock.monotonic() < deadline) await sleep(clock, 100);
   const found = [
     ...(await names(management, harvesterMachines)),
     ...(await names(management, harvesterClusters)),
@@ -37,6 +43,13 @@ export async function leftovers(lab: Pick<Lab, "client">): Promise<string[]> {
     ...found,
     ...Object.entries(pool.status?.allocated ?? {}).map(([ip, holder]) => `address ${ip} of ${holder}`),
   ];
+}
+
+/** A deleted disk stays until Kubernetes lifts its protection, and capfn does not wait for that. */
+async function isDeletingDisks(harvester: KubeClient): Promise<boolean> {
+  for await (const { metadata } of harvester.list(persistentVolumeClaims, { namespace: NAMESPACE }))
+    if (metadata.deletionTimestamp !== undefined) return true;
+  return false;
 }
 
 async function names(client: KubeClient, type: ResourceType): Promise<string[]> {

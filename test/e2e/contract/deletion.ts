@@ -1,8 +1,8 @@
+import { leftovers } from "#cli/demo/leftovers.ts";
 import { clusters, ipPools } from "#platform/kube/resources.ts";
 import { machinesOf } from "#test/e2e/contract/machines.ts";
 import { NAMESPACE } from "#test/e2e/contract/names.ts";
 import type { Contract } from "#test/e2e/contract/stage.ts";
-import { leftBehind } from "#test/e2e/left-behind.ts";
 import type { Scenario } from "#test/e2e/scenario.ts";
 import { claim, until } from "#test/e2e/until.ts";
 
@@ -26,7 +26,7 @@ export const deletion: Scenario<Contract> = {
       async () => (await client.get(clusters, { namespace: NAMESPACE, name })) === undefined,
       240_000,
     );
-    const left = await leftBehind(stage.lab);
+    const left = await leftovers(stage.lab, stage.host.clock);
     claim(`nothing is left, but there is: ${left.join(", ")}`, left.length === 0);
     const endpoint = await harvester.get(ipPools, { name: `${name}-endpoint` });
     const allocated = JSON.stringify(endpoint?.["status"] ?? {}).match(/"allocated":\{"/);

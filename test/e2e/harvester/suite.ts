@@ -1,3 +1,4 @@
+import { leftovers } from "#cli/demo/leftovers.ts";
 import { DEPLOYMENT, NAMESPACE } from "#cli/demo/stage.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
 import { IDENTITY_CONSENT_ANNOTATION } from "#platform/cluster-api/identity-consent.ts";
@@ -9,7 +10,6 @@ import { holders } from "#test/e2e/harvester/pools.ts";
 import { networkMade, quotaRaised } from "#test/e2e/harvester/refusals.ts";
 import { openOnHarvester, type OnHarvester } from "#test/e2e/harvester/stage.ts";
 import { zoneInMaintenance } from "#test/e2e/harvester/zones.ts";
-import { leftBehind } from "#test/e2e/left-behind.ts";
 import { suiteOf, type Scenario } from "#test/e2e/scenario.ts";
 import { claim } from "#test/e2e/until.ts";
 
@@ -77,7 +77,7 @@ const deleted: Scenario<OnHarvester> = {
   play: async (stage) => {
     await deleteClusters(stage);
     const { harvester } = stage.lab.client;
-    const left = await leftBehind(stage.lab);
+    const left = await leftovers(stage.lab, stage.host.clock);
     for await (const { metadata } of harvester.list(virtualMachines)) left.push(metadata.name);
     for await (const { metadata } of harvester.list(ipPools)) {
       const held = Object.values(await holders(stage, metadata.name));

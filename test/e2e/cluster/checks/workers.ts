@@ -52,6 +52,6 @@ export async function withoutCluster(stage: Stage): Promise<void> {
     async () => (await management.get(clusters, name)) === undefined,
     ACT_MS,
   );
-  const behind = await leftovers(stage);
+  const behind = await leftovers(stage, stage.host.clock);
   if (behind.length > 0) throw new Error(`left behind: ${behind.join(", ")}`);
 }
