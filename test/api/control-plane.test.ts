@@ -10,7 +10,7 @@ import { isKubeError } from "#platform/kube/errors.ts";
 import { configMaps, namespaces, secrets } from "#platform/kube/resources.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
-import { untilFrozen } from "#test/api/frozen.ts";
+import { untilFrozen } from "#test/support/frozen.ts";
 import {
   clientOf,
   newNamespace,

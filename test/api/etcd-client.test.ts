@@ -4,7 +4,7 @@ import { EtcdError, grpcCodes } from "#platform/etcd/errors.ts";
 import { callByGrpc } from "#platform/etcd/grpc.ts";
 import { sleep, systemClock } from "#platform/process/clock.ts";
 import { issueClientCertificate } from "#platform/x509/client-certificate.ts";
-import { freeze } from "#test/api/frozen.ts";
+import { freeze } from "#test/support/frozen.ts";
 import { createAuthority, startEtcdCluster, type TestEtcdCluster } from "#test/support/etcd-cluster.ts";
 import { etcdProgramsHere } from "#test/support/etcd-programs.ts";
 

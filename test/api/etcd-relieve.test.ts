@@ -4,7 +4,7 @@ import type { Deps } from "#functions/contract/deps.ts";
 import type { Outcome } from "#functions/contract/outcome.ts";
 import { clusters } from "#platform/kube/resources.ts";
 import { systemClock } from "#platform/process/clock.ts";
-import { freeze } from "#test/api/frozen.ts";
+import { freeze } from "#test/support/frozen.ts";
 import { cluster as capiCluster, place } from "#test/support/cluster-objects.ts";
 import { startEtcdCluster, type TestEtcdCluster } from "#test/support/etcd-cluster.ts";
 import { etcdProgramsHere } from "#test/support/etcd-programs.ts";

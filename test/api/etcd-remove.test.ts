@@ -4,7 +4,7 @@ import { etcdRemove } from "#functions/cluster-api/etcd-remove/function.ts";
 import type { Outcome } from "#functions/contract/outcome.ts";
 import { machines } from "#platform/kube/resources.ts";
 import { sleep, systemClock } from "#platform/process/clock.ts";
-import { freeze } from "#test/api/frozen.ts";
+import { freeze } from "#test/support/frozen.ts";
 import { cluster as capiCluster, place } from "#test/support/cluster-objects.ts";
 import {
   createAuthority,

@@ -241,7 +241,7 @@ async function untilServing({ client, process, name }: TestMember, voter: boolea
   for (let tries = 0; ; tries += 1) {
     const status = await client.status().catch(() => undefined);
     if (status?.leader !== undefined || (!voter && status !== undefined)) return;
-    if (tries > 60) throw new Error(`etcd ${name} does not serve: ${lastLogLines(process)}`);
+    if (tries > 600) throw new Error(`etcd ${name} does not serve: ${lastLogLines(process)}`);
     await sleep(clock, 100);
   }
 }

@@ -2,6 +2,7 @@ import { leaderOf, listedBy, startControlPlane } from "#test/e2e/day2/control-pl
 import type { Day2 } from "#test/e2e/day2/stage.ts";
 import type { Scenario } from "#test/e2e/scenario.ts";
 import { claim, until } from "#test/e2e/until.ts";
+import { freeze } from "#test/support/frozen.ts";
 
 export const etcdRefused: Scenario<Day2> = {
   name: "etcd-refused",
@@ -15,7 +16,7 @@ export const etcdRefused: Scenario<Day2> = {
     if (frozen === undefined || witness === undefined) throw new Error("there are not three members");
     const count = async () => (await listedBy(witness)).length;
 
-    frozen.process.signal("STOP");
+    await freeze(frozen);
     await play.remove(leader.name);
     const { message } = await until("the Machine says why it waits", async () => {
       const now = await play.removal(leader.name);

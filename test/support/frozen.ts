@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { vi } from "vitest";
+import { until } from "#test/e2e/until.ts";
 import type { TestMember } from "#test/support/etcd-cluster.ts";
 
 const run = promisify(execFile);
@@ -11,7 +11,7 @@ export async function untilFrozen(argument: string): Promise<void> {
     const { stdout } = await run("ps", ["-ww", "-eo", "stat,args"]);
     return stdout.split("\n").some((line) => line.startsWith("T") && line.includes(argument));
   };
-  await vi.waitUntil(isFrozen, { timeout: 60_000 });
+  await until(`the program with ${argument} is frozen`, isFrozen);
 }
 
 /** Freezes a member of etcd, and resolves when it answers no more. */
