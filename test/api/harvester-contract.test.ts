@@ -63,11 +63,6 @@ const mac = { macAddress: "52:54:00:00:00:01" };
 const requests = [
   { ask: "a pool", create: pool("first", "10.70.0.10", "10.70.0.19"), answer: /^created/ },
   {
-    ask: "a pool that overlaps it",
-    create: pool("overlap", "10.70.0.15", "10.70.0.25"),
-    answer: LB("can't create IP pool overlap because .*overlap"),
-  },
-  {
     ask: "a pool of a network that does not exist",
     create: pool("nowhere", "10.71.0.10", "10.71.0.19", { network: "default/missing" }),
     answer: balancerRefusal("mutator", notFound("missing")),
@@ -93,11 +88,6 @@ const requests = [
     answer: LB("create loadbalancer default/none failed: .*at least one listener"),
   },
   { ask: "a machine in default/vlan1", create: machine("default", "whole", mac), answer: /^created/ },
-  {
-    ask: "a machine with its MAC address",
-    create: machine("default", "double", mac),
-    answer: HV(500, "duplicate mac address present for vm double for cluster network mgmt"),
-  },
   {
     ask: "a machine in a network that does not exist",
     create: machine("default", "nowhere", { network: "default/gone" }),
@@ -154,6 +144,17 @@ const requests = [
     ask: "an image without a URL",
     create: image("none", { sourceType: "download" }),
     answer: HV(422, "[Uu][Rr][Ll]"),
+  },
+  // Last, because the webhooks know what was created by their watches.
+  {
+    ask: "a pool that overlaps the first",
+    create: pool("overlap", "10.70.0.15", "10.70.0.25"),
+    answer: LB("can't create IP pool overlap because .*overlap"),
+  },
+  {
+    ask: "a machine with the MAC address of the first",
+    create: machine("default", "double", mac),
+    answer: HV(500, "duplicate mac address present for vm double for cluster network mgmt"),
   },
 ];
 

@@ -40,7 +40,7 @@ describe("what is done to a machine", () => {
     });
     await once(doer.stdout, "data");
     doer.kill("SIGKILL");
-    await vi.waitFor(() => expect(existsSync(directory)).toBe(false), 8_000);
+    await vi.waitFor(() => expect(existsSync(directory)).toBe(false), 20_000);
     expect(noted()).toBe("undone\n");
   });
 

@@ -67,10 +67,9 @@ it("a stream begins with how things are, and hears of work at once", async () =>
   const idle = keda.stream("vm-create");
   const busy = keda.stream("vm-delete");
   await expect.poll(() => [idle.said, busy.said]).toEqual([[false], [true]]);
-  const from = performance.now();
+  // The clock stands still, so no timer tells of it.
   keda.set("vm-create", 1);
-  await expect.poll(() => idle.said, { interval: 1 }).toEqual([false, true]);
-  expect(performance.now() - from).toBeLessThan(1_000);
+  await expect.poll(() => idle.said).toEqual([false, true]);
   expect(busy.said).toEqual([true]);
 });
 

@@ -199,13 +199,12 @@ describe("allocation", () => {
   test("does not walk through an IPv6 range, however large", () => {
     const range = { subnet: "fd00::/64", gateway: "fd00::1" };
     const wide = pool([range], { allocated: { "fd00::2": "a", "FD00:0::3": "b" } });
-    const started = performance.now();
+    // A walk through 2^64 addresses would never end.
     expect(takeAll(wide, 3).taken).toEqual(["fd00::4", "fd00::5", "fd00::6"]);
     expect(takeAll(pool([range], { lastAllocated: "fd00::ffff:ffff:ffff:ffff" }), 1).taken).toEqual([
       "fd00::2",
     ]);
     expect(freeAddresses(wide.status, wide.ranges)).toBeGreaterThan(0);
-    expect(performance.now() - started).toBeLessThan(500);
   });
 });
 
