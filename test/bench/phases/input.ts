@@ -8,7 +8,7 @@ import type { Sheet } from "#test/bench/sheet.ts";
 
 /** What becomes of input that is large, or hangs. */
 export async function measureInput(clock: Clock, sheet: Sheet): Promise<void> {
-  const lines = Array.from({ length: 9_000 }, (_, n) => `- echo ${n} # ${"why ".repeat(20)}`);
+  const lines = Array.from({ length: 9_750 }, (_, n) => `- echo ${n} # ${"why ".repeat(20)}`);
   const value = Buffer.from(["#cloud-config", "# in this order", "runcmd:", ...lines, ""].join("\n"));
   const made = userDataOf({ value }, { publicKey: "ssh-ed25519 AAAA bench", dhcpInterfaces: 1 });
   const kept = new Set("userData" in made ? Buffer.from(made.userData).toString("utf8").split("\n") : []);
