@@ -154,8 +154,7 @@ describe("two replicas with --leader-elect", () => {
 
   it(
     "a leader that was frozen past its Lease writes nothing when it wakes, and ends [check 116]",
-    // In one of eight runs a machine that the frozen leader had begun took the other over a minute; why is not known yet.
-    { timeout: 180_000, retry: 1 },
+    { timeout: 180_000 },
     async () => {
       await using play = openPlay(stage.theatre(), { functions: allFunctions, seed: 2 });
       const { actor, names } = play;
