@@ -91,7 +91,7 @@ export async function runDemoOnLxd(flags: DemoFlags, terminal: Terminal, tree: s
         "capfn makes a container on LXD for each machine, and one with haproxy in front. In the containers kubeadm does the rest.",
       ],
     },
-    () => installManifests(stage.client, clusterObjects(CLUSTER), clock),
+    () => installManifests(stage.client, clusterObjects(CLUSTER, stage.version), clock),
     has(2),
   );
   const kubeconfig = await stage.kubeconfig(CLUSTER);

@@ -8,10 +8,10 @@ import { startManagement } from "#lab/cluster-api/management.ts";
 import { NAMESPACE } from "#lab/cluster-api/names.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
-import { nodeProgram } from "#lab/control-plane/node-programs.ts";
+import { kubectlProgram } from "#lab/control-plane/node-programs.ts";
 import { identitySecret, projectWithIdentity } from "#lab/incus/lxd-identity.ts";
 import { startLxdLab, type LxdLab } from "#lab/incus/lxd-lab.ts";
-import { MACHINE_IMAGE, machineImage } from "#lab/incus/machine-image.ts";
+import { machineImage } from "#lab/incus/machine-image.ts";
 import { IDENTITY } from "#lab/incus/objects.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import { namespaces, secrets } from "#platform/kube/resources.ts";
@@ -26,6 +26,8 @@ const instancesSchema = z.array(z.looseObject({ name: z.string(), status: z.stri
 export interface DemoStage extends AsyncDisposable {
   readonly client: KubeClient;
   readonly plane: ControlPlane;
+  /** Of Kubernetes in the image that nodes are made of. */
+  readonly version: string;
   /** Names of the instances on the server. */
   instances(): Promise<readonly string[]>;
   /** Stops and deletes an instance, as a person might by mistake. */
@@ -43,7 +45,7 @@ export async function openDemoStage(host: ControlPlaneHost, tree: string): Promi
   host.progress("starting LXD in a network of its own, from which no way leads out");
   const server = stack.use(await startLxdLab(tree, { pool: "btrfs" }));
   host.progress("giving it the image that nodes are made of");
-  await server.addImage(MACHINE_IMAGE, image);
+  await server.addImage(image.alias, image.file);
   host.progress(
     "starting a management cluster: etcd, kube-apiserver, Cluster API with its kubeadm providers, capfn",
   );
@@ -51,11 +53,12 @@ export async function openDemoStage(host: ControlPlaneHost, tree: string): Promi
   await client.create(namespaces, { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE } });
   const identity = await projectWithIdentity(server, PROJECT);
   await client.create(secrets, identitySecret(identity, { namespace: NAMESPACE, name: IDENTITY }));
-  const kubectl = await nodeProgram(host, "kubectl");
+  const kubectl = await kubectlProgram(host);
   const running = stack.move();
   return {
     client,
     plane,
+    version: image.version,
     instances: () => instancesOn(server),
     kill: async (name) => {
       await server.call("PUT", `/instances/${name}/state?project=${PROJECT}`, {

@@ -3,6 +3,7 @@ import { constants } from "node:fs";
 import { access, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { cacheDirectory, cached, exists } from "#lab/control-plane/asset-cache.ts";
+import { condaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
 import { reasonOf } from "#lab/control-plane/download.ts";
 import { envtestBinaries, goArchitecture } from "#lab/control-plane/envtest-download.ts";
 import { buildGoProgram, type GoProgram, moduleFolder } from "#lab/control-plane/go-build.ts";
@@ -90,13 +91,13 @@ const SOURCES: Readonly<Record<BinaryName, BinarySource>> = {
     linkVariables: CLUSTER_API_VERSION,
   },
   "virt-api": {
-    module: "kubevirt",
+    module: "harvester-machines",
     package: "kubevirt.io/kubevirt/cmd/virt-api",
     envtest: false,
     duration: "about a minute",
   },
   "virt-controller": {
-    module: "kubevirt",
+    module: "harvester-machines",
     package: "kubevirt.io/kubevirt/cmd/virt-controller",
     envtest: false,
     duration: "about a minute",
@@ -116,7 +117,7 @@ const SOURCES: Readonly<Record<BinaryName, BinarySource>> = {
 };
 
 /**
- * Path of a program, from the first place that has it: the directory `KUBEBUILDER_ASSETS`, the cache, the envtest download, a
+ * Path of a program, from the first place that has it: the directory `KUBEBUILDER_ASSETS`, the cache, conda-forge, the envtest download, a
  * build from the Go modules in `modules/` (with a Go that is fetched when none is installed). Throws one sentence that says what
  * was tried and what to do.
  */
@@ -131,9 +132,13 @@ export async function findBinary(host: ControlPlaneHost, name: BinaryName): Prom
     tried.push(`KUBEBUILDER_ASSETS (${assets}) does not hold it`);
   } else tried.push("KUBEBUILDER_ASSETS is not set");
 
-  const cachedPath = join(cacheDirectory(host.environment), await builtPlace(host, name));
-  if (await exists(cachedPath)) return cachedPath;
+  if (await isBuilt(host, name)) return builtBinary(host, name);
 
+  if (source.module === "control-plane") {
+    const kubernetes = await condaKubernetes(host);
+    if ("programs" in kubernetes) return join(kubernetes.programs, name);
+    tried.push(kubernetes.missing);
+  }
   if (source.envtest) {
     try {
       return join(await envtestBinaries(host), name);
@@ -162,6 +167,11 @@ export async function builtBinary(
   return cached(host, await builtPlace(host, name, architecture), (target) =>
     buildGoProgram(host, program, target),
   );
+}
+
+/** Whether the program is in the cache as it is built for this machine. */
+export async function isBuilt(host: ControlPlaneHost, name: BinaryName): Promise<boolean> {
+  return exists(join(cacheDirectory(host.environment), await builtPlace(host, name)));
 }
 
 /** Where a program that was built is in the cache: the same on every machine. */

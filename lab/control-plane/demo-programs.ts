@@ -1,7 +1,4 @@
-import { access } from "node:fs/promises";
-import { join } from "node:path";
-import { cacheDirectory } from "#lab/control-plane/asset-cache.ts";
-import { type BinaryName, builtPlace, findBinary } from "#lab/control-plane/assets.ts";
+import { type BinaryName, findBinary, isBuilt } from "#lab/control-plane/assets.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installPrograms } from "#lab/control-plane/program-archive.ts";
 import { clusterApiManifests, publishedHarvesterCrds } from "#lab/control-plane/third-party-manifests.ts";
@@ -35,10 +32,5 @@ export async function prepareDemo(host: ControlPlaneHost, archive: string | unde
 }
 
 async function allBuilt(host: ControlPlaneHost): Promise<boolean> {
-  const cache = cacheDirectory(host.environment);
-  const looks = demoPrograms.map(async (name) => access(join(cache, await builtPlace(host, name))));
-  return Promise.all(looks).then(
-    () => true,
-    () => false,
-  );
+  return (await Promise.all(demoPrograms.map((name) => isBuilt(host, name)))).every(Boolean);
 }

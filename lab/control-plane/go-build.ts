@@ -22,6 +22,8 @@ export interface GoProgram {
   readonly package: string;
   /** String variables to set at link time, by their full names, e.g. the version that the program reports. */
   readonly linkVariables?: Readonly<Record<string, string>>;
+  /** Build tags. */
+  readonly tags?: readonly string[];
   /** Said while it is built, e.g. "about 3 minutes". On a 2-core machine with nothing cached. */
   readonly duration: string;
   /** `linux-amd64` and the like; this machine's when absent. */
@@ -88,6 +90,7 @@ export async function buildGoProgram(
         "-v",
         "-trimpath",
         ...compilerFlags(program),
+        `-tags=${program.tags?.join() ?? ""}`,
         `-ldflags=${["-s", "-w", ...variables].join(" ")}`,
         "-o",
         output,
@@ -109,7 +112,7 @@ export async function buildGoProgram(
 }
 
 /** Modules whose programs work hard, or share their compiled packages with one that does. */
-const BUSY = new Set(["etcd", "control-plane", "kubernetes", "capi", "capi-docker"]);
+const BUSY = new Set(["etcd", "control-plane", "kubernetes"]);
 
 /** The linker drops debugging information, so the compiler writes none. Inlining takes a quarter of its time, and pays only in busy programs. */
 function compilerFlags({ module }: GoProgram): readonly string[] {

@@ -3,6 +3,7 @@ import { copyFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { cached } from "#lab/control-plane/asset-cache.ts";
 import { findBinary } from "#lab/control-plane/assets.ts";
+import { type CondaKubernetes, condaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
 import { buildGoProgram, moduleFolder } from "#lab/control-plane/go-build.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 
@@ -70,6 +71,12 @@ export async function nodeProgram(host: ControlPlaneHost, name: NodeProgram): Pr
   return pinnedProgram(host, name, sources[name]);
 }
 
+/** Path of a kubectl: that of conda-forge, else one that is built. */
+export async function kubectlProgram(host: ControlPlaneHost): Promise<string> {
+  const kubernetes = await condaKubernetes(host);
+  return "programs" in kubernetes ? join(kubernetes.programs, "kubectl") : nodeProgram(host, "kubectl");
+}
+
 /** Path of a program, static, built once from the Go module that pins it. */
 export async function pinnedProgram(
   host: ControlPlaneHost,
@@ -91,8 +98,15 @@ export async function pinnedProgram(
   );
 }
 
-/** Puts into a folder what an image of a node holds besides Debian's packages. */
-export async function copyNodePrograms(host: ControlPlaneHost, folder: string): Promise<void> {
-  for (const name of names) await copyFile(await nodeProgram(host, name), join(folder, name));
+/** Puts into a folder what an image of a node holds besides Debian's packages. Kubernetes is built unless it is given. */
+export async function copyNodePrograms(
+  host: ControlPlaneHost,
+  folder: string,
+  given?: CondaKubernetes,
+): Promise<void> {
+  for (const name of names) {
+    const isGiven = given !== undefined && sources[name].module === "kubernetes";
+    await copyFile(isGiven ? join(given.programs, name) : await nodeProgram(host, name), join(folder, name));
+  }
   await copyFile(await findBinary(host, "etcd"), join(folder, "etcd"));
 }

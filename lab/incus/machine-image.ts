@@ -1,10 +1,11 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { cached } from "#lab/control-plane/asset-cache.ts";
+import { type CondaKubernetes, condaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { copyNodePrograms, nodeVersions } from "#lab/control-plane/node-programs.ts";
 import { machineSystem } from "#lab/incus/machine-system.ts";
@@ -13,18 +14,25 @@ import { projectFiles } from "#platform/project-files.ts";
 const run = promisify(execFile);
 const FOLDER = "lab/incus/";
 
-/** Alias of the image on the server. */
-export const MACHINE_IMAGE = `kubeadm/v${nodeVersions.kubernetes}`;
-
-/** Another version of Kubernetes than the lab's. */
-export interface OtherKubernetes {
+/** An image of a container that kubeadm makes a node of. */
+export interface MachineImage {
+  /** Of Kubernetes, with its `v`. */
   readonly version: string;
-  /** Folder with its programs: kubeadm, kubelet, kubectl, kube-apiserver, ... */
-  readonly programs: string;
+  /** What machines ask the server for. */
+  readonly alias: string;
+  /** Packed, as the server imports it. */
+  readonly file: string;
 }
 
-/** An image of a container that kubeadm makes a node of, packed. It is made once, and kept. */
-export async function machineImage(host: ControlPlaneHost, other?: OtherKubernetes): Promise<string> {
+/** The image is made once, and kept. Unless a Kubernetes is given it has that of conda-forge, else one that is built. */
+export async function machineImage(host: ControlPlaneHost, given?: CondaKubernetes): Promise<MachineImage> {
+  const found = given ?? (await condaKubernetes(host));
+  const kubernetes = "programs" in found ? found : undefined;
+  const version = kubernetes?.version ?? `v${nodeVersions.kubernetes}`;
+  return { version, alias: `kubeadm/${version}`, file: await imageFile(host, kubernetes) };
+}
+
+async function imageFile(host: ControlPlaneHost, other: CondaKubernetes | undefined): Promise<string> {
   const system = await machineSystem(host);
   const all = [...(await projectFiles())];
   const files = all.filter(([path]) => path.startsWith(FOLDER));
@@ -36,8 +44,7 @@ export async function machineImage(host: ControlPlaneHost, other?: OtherKubernet
     try {
       const programs = join(work, "programs");
       await mkdir(programs);
-      await copyNodePrograms(host, programs);
-      if (other !== undefined) await cp(other.programs, programs, { recursive: true, dereference: true });
+      await copyNodePrograms(host, programs, other);
       for (const [path, text] of files) {
         const written = join(work, "own", path.slice(FOLDER.length));
         await mkdir(dirname(written), { recursive: true });

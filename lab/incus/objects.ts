@@ -1,6 +1,5 @@
 import { kubeObjectManifests } from "#lab/manifests.ts";
 import type { NewObject } from "#platform/kube/resource.ts";
-import { nodeVersions } from "#lab/control-plane/node-programs.ts";
 import { NAMESPACE, workersOf } from "#lab/cluster-api/names.ts";
 
 /** The identity Secret, and that of an administrator of the server. */
@@ -45,7 +44,7 @@ const machine = {
 };
 
 /** A cluster with kubeadm in unprivileged containers: a control plane machine and a worker, behind a container with haproxy. */
-export function clusterObjects(name: string, version = `v${nodeVersions.kubernetes}`): NewObject[] {
+export function clusterObjects(name: string, version: string): NewObject[] {
   const kubeadmConfigSpec = {
     clusterConfiguration,
     initConfiguration: { nodeRegistration: registration },

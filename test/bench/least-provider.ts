@@ -1,5 +1,4 @@
 import { readDevices } from "#functions/incus/devices.ts";
-import { MACHINE_IMAGE } from "#lab/incus/machine-image.ts";
 import { readBootstrapValue } from "#platform/cluster-api/bootstrap-secret.ts";
 import { machineView } from "#platform/cluster-api/cluster.ts";
 import { lxcMachineView } from "#platform/cluster-api/lxc-machine.ts";
@@ -16,7 +15,7 @@ import { until } from "#test/e2e/until.ts";
  * condition. It looks ten times a second.
  */
 export async function provideLeast(
-  { server, management: { client } }: OnIncus,
+  { server, image, management: { client } }: OnIncus,
   cluster: string,
 ): Promise<void> {
   const at = (name: string) => ({ namespace: NAMESPACE, name });
@@ -52,7 +51,7 @@ export async function provideLeast(
     );
     const { spec } = lxcMachineView.schema.parse(await client.get(lxcMachines, at(name)));
     const { devices } = readDevices(spec.devices ?? []);
-    const address = await launch(name, MACHINE_IMAGE, {
+    const address = await launch(name, image.alias, {
       config: { ...spec.config, "cloud-init.user-data": userData },
       devices,
     });

@@ -37,7 +37,9 @@ const tools: Readonly<Record<DeployTool, Built>> = {
   skaffold: {
     package: "github.com/GoogleContainerTools/skaffold/v2/cmd/skaffold",
     linkVariables: { "github.com/GoogleContainerTools/skaffold/v2/pkg/skaffold/version.version": "v2.16.1" },
-    duration: "about 6 minutes",
+    // Google's storage client then leaves out Envoy's API.
+    tags: ["disable_grpc_modules"],
+    duration: "about 4 minutes",
   },
 };
 

@@ -69,10 +69,10 @@ class IncusBench {
 
   /** Resolves to its seconds. */
   async cluster(): Promise<number> {
-    const { management, host } = this.#stage;
+    const { management, host, image } = this.#stage;
     const begunAt = host.clock.monotonic();
     const asked = await this.#during(async () => {
-      await installManifests(management.client, clusterObjects(CLUSTER), host.clock);
+      await installManifests(management.client, clusterObjects(CLUSTER, image.version), host.clock);
       await this.#available(1, 1);
     });
     const value = (host.clock.monotonic() - begunAt - SETTLE_MS) / 1_000;
@@ -84,10 +84,10 @@ class IncusBench {
 
   /** The same cluster without capfn. */
   async least(ours: number): Promise<void> {
-    const { management, host } = this.#stage;
+    const { management, host, image } = this.#stage;
     await management.stopCapfn();
     const begunAt = host.clock.monotonic();
-    await installManifests(management.client, clusterObjects("least"), host.clock);
+    await installManifests(management.client, clusterObjects("least", image.version), host.clock);
     await provideLeast(this.#stage, "least");
     await untilAvailable(management.client, { name: "least", controlPlanes: 1, workers: 1 }, LONGEST_MS);
     const least = (host.clock.monotonic() - begunAt) / 1_000;

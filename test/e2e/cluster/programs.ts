@@ -4,6 +4,7 @@ import { modulePath } from "#lab/control-plane/go-build.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import {
   isNodeProgram,
+  kubectlProgram,
   nodeProgram,
   pinnedProgram,
   type NodeProgram,
@@ -52,8 +53,9 @@ export function moduleFolder(module: string): string {
   return existsSync(own) ? own : modulePath(module);
 }
 
-/** Path of a program, static, built once from the Go module that pins it. */
+/** Path of a program, built once from the Go module that pins it. It is static, but for a kubectl of conda-forge. */
 export async function clusterProgram(host: ControlPlaneHost, name: ProgramName): Promise<string> {
+  if (name === "kubectl") return kubectlProgram(host);
   if (isNodeProgram(name)) return nodeProgram(host, name);
   const source: ProgramSource = sources[name];
   return pinnedProgram(host, name, { ...source, module: moduleFolder(source.module) });

@@ -3,8 +3,6 @@ import { mkdtemp, symlink } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { identitySecret, projectWithIdentity } from "#lab/incus/lxd-identity.ts";
-import { nodeVersions } from "#lab/control-plane/node-programs.ts";
-import { MACHINE_IMAGE } from "#lab/incus/machine-image.ts";
 import { clusters, secrets } from "#platform/kube/resources.ts";
 import { clusterProgram } from "#test/e2e/cluster/programs.ts";
 import { untilAvailable } from "#test/e2e/contract/machines.ts";
@@ -28,19 +26,26 @@ const PROJECT = {
 };
 
 /** No image can be fetched here: the server has its own, and that of the machines brings a network for Pods. */
-const FLAGS = `--on incus --apply --name ${NAME} --namespace ${NAMESPACE} --identity-secret ${NAME} --cp-replicas 1 --worker-replicas 1 --k8s-version v${nodeVersions.kubernetes} --image ${MACHINE_IMAGE} --load-balancer lxc=haproxy --cni none`;
+const FLAGS = `--on incus --apply --name ${NAME} --namespace ${NAMESPACE} --identity-secret ${NAME} --cp-replicas 1 --worker-replicas 1 --load-balancer lxc=haproxy --cni none`;
 
 export const generated: Scenario<OnIncus> = {
   name: "generated",
   summary: "the cluster that capfn generate applies comes up, and goes without leaving an instance",
   order: "alone",
   play: async (stage) => {
-    const { server, management } = stage;
+    const { server, management, image } = stage;
     const { client } = management;
     const at = { namespace: NAMESPACE, name: NAME };
     await client.create(secrets, identitySecret(await projectWithIdentity(server, NAME), at));
     await server.call("PUT", `/projects/${NAME}`, { config: PROJECT });
-    await capfn(stage, ["generate", ...FLAGS.split(" ")]);
+    await capfn(stage, [
+      "generate",
+      ...FLAGS.split(" "),
+      "--k8s-version",
+      image.version,
+      "--image",
+      image.alias,
+    ]);
     const machines = await untilAvailable(client, { name: NAME, controlPlanes: 1, workers: 1 }, BOOTS_MS);
 
     const cluster = await client.get(clusters, at);

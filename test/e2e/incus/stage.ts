@@ -1,10 +1,11 @@
+import type { CondaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
 import { namespaces, secrets } from "#platform/kube/resources.ts";
 import { untilAvailable } from "#test/e2e/contract/machines.ts";
 import { startManagement, type OwnManagement } from "#lab/cluster-api/management.ts";
 import { NAMESPACE } from "#test/e2e/contract/names.ts";
-import { MACHINE_IMAGE, machineImage, type OtherKubernetes } from "#lab/incus/machine-image.ts";
+import { machineImage, type MachineImage } from "#lab/incus/machine-image.ts";
 import { ADMIN, clusterObjects, IDENTITY } from "#lab/incus/objects.ts";
 import { adminIdentity, identitySecret, projectWithIdentity } from "#lab/incus/lxd-identity.ts";
 import { startLxdLab, type LxdLab } from "#lab/incus/lxd-lab.ts";
@@ -27,6 +28,8 @@ const HOURS_OVER = 20;
 export interface OnIncus extends AsyncDisposable {
   readonly host: ControlPlaneHost;
   readonly server: LxdLab;
+  /** With the newest Kubernetes that the server has. */
+  readonly image: MachineImage;
   /** Where the cluster's objects are. */
   management: OwnManagement;
   /** Resolves when the cluster all scenarios work with is there: a control plane machine and a worker. It is made when it is asked for first. */
@@ -42,13 +45,13 @@ const installed = () => ({ account: incusHub, rights: incusRights() });
 export async function openIncus(
   host: ControlPlaneHost,
   daemon: Daemon = "lxd",
-  older?: OtherKubernetes,
+  older?: CondaKubernetes,
 ): Promise<OnIncus> {
   const here = await lxdLabHere(daemon);
   if ("missing" in here) throw new Error(here.missing);
   const { tree } = here;
-  const images = new Map([[MACHINE_IMAGE, await machineImage(host)]]);
-  if (older !== undefined) images.set(`kubeadm/${older.version}`, await machineImage(host, older));
+  const image = await machineImage(host);
+  const images = older === undefined ? [image] : [image, await machineImage(host, older)];
   await using stack = new AsyncDisposableStack();
   const starting = await Promise.allSettled([
     startServer(tree, images).then((started) => stack.use(started)),
@@ -69,19 +72,27 @@ export async function openIncus(
   for (const [name, identity] of identities)
     await client.create(secrets, identitySecret(identity, { namespace: NAMESPACE, name }));
   const cluster = once(async () => {
-    await installManifests(client, clusterObjects(CLUSTER, older?.version), host.clock);
+    await installManifests(client, clusterObjects(CLUSTER, (older ?? image).version), host.clock);
     await untilAvailable(client, { name: CLUSTER, controlPlanes: 1, workers: 1 }, BOOTS_MS);
   });
   const later = stack.use(new AsyncDisposableStack());
   const target = once(async () => later.use(await startManagement(host, "target", ["incus"], installed())));
   const running = stack.move();
-  return { host, management, server, cluster, target, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return {
+    host,
+    management,
+    server,
+    image,
+    cluster,
+    target,
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
 }
 
 /** Images are unpacked at once, not when the first machine needs them. */
-async function startServer(tree: string, images: ReadonlyMap<string, string>): Promise<LxdLab> {
+async function startServer(tree: string, images: readonly MachineImage[]): Promise<LxdLab> {
   const server = await startLxdLab(tree, { pool: "btrfs" });
-  for (const [alias, file] of images) {
+  for (const { alias, file } of images) {
     await server.addImage(alias, file);
     await server.call("POST", "/instances", { name: "first", source: { type: "image", alias } });
     await server.call("DELETE", "/instances/first");

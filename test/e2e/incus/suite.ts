@@ -1,3 +1,4 @@
+import { condaKubernetes, condaVersions } from "#lab/control-plane/conda-kubernetes.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import type { Daemon } from "#lab/incus/lxd-packages.ts";
 import { balancerLost } from "#test/e2e/incus/balancer-lost.ts";
@@ -7,7 +8,6 @@ import { controlPlaneOne } from "#test/e2e/incus/control-plane-one.ts";
 import { controlPlaneThree } from "#test/e2e/incus/control-plane-three.ts";
 import { generated } from "#test/e2e/incus/generated.ts";
 import { moved } from "#test/e2e/incus/moved.ts";
-import { olderKubernetes } from "#test/e2e/incus/older-kubernetes.ts";
 import { upgraded } from "#test/e2e/incus/upgraded.ts";
 import { openIncus, type OnIncus } from "#test/e2e/incus/stage.ts";
 import { workerAdded } from "#test/e2e/incus/worker-added.ts";
@@ -37,7 +37,7 @@ const shares: Readonly<Record<Daemon, readonly Scenario<OnIncus>[]>> = {
 /** Clusters that kubeadm makes in containers of one daemon. */
 export async function storiesOn(daemon: Daemon, host: ControlPlaneHost, isAll = false): Promise<Suite> {
   const wanted = isAll ? scenarios : shares[daemon];
-  const found = wanted.includes(upgraded) ? await olderKubernetes(host) : undefined;
+  const found = wanted.includes(upgraded) ? await condaKubernetes(host, condaVersions.older) : undefined;
   if (found !== undefined && "missing" in found)
     console.warn(`${upgraded.name} is left out: ${found.missing}`);
   const older = found !== undefined && "version" in found ? found : undefined;

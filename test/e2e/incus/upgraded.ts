@@ -1,4 +1,3 @@
-import { nodeVersions } from "#lab/control-plane/node-programs.ts";
 import { kubeadmControlPlanes, machineDeployments, nodes } from "#platform/kube/resources.ts";
 import { machinesOf, untilAvailable } from "#test/e2e/contract/machines.ts";
 import { NAMESPACE, workersOf } from "#test/e2e/contract/names.ts";
@@ -15,7 +14,7 @@ export const upgraded: Scenario<OnIncus> = {
   play: async (stage) => {
     await stage.cluster();
     const { client } = stage.management;
-    const version = `v${nodeVersions.kubernetes}`;
+    const { version } = stage.image;
     const before = await machinesOf(client, CLUSTER);
     const older = await kubeletVersions(stage);
     claim(`the Nodes do not run ${version} yet`, !older.includes(version));

@@ -57,8 +57,22 @@ if [ "$1" = env ]; then echo go${version}; exit; fi
 while [ $# -gt 0 ]; do [ "$1" = -o ] && out=$2; shift; done
 echo "built by a fake" > "$out"; echo run >> ${join(root, "builds")}; pwd >> ${join(root, "builds")}`;
   await program(join(root, "go-bin", "go"), script);
+  // One that this machine may have stays out of it.
+  await program(join(root, "go-bin", "micromamba"), "exit 127");
   variables["PATH"] = `${join(root, "go-bin")}:/bin:/usr/bin`;
 }
+
+/** A `micromamba` beside that `go`, which does `create` with a script that knows the `$prefix`. */
+async function fakeMicromamba(create: string): Promise<void> {
+  await fakeGo(GO_VERSION);
+  const script = `
+[ "$1" = --version ] && exit
+while [ $# -gt 0 ]; do [ "$1" = -p ] && prefix=$2; shift; done
+${create}`;
+  await program(join(root, "go-bin", "micromamba"), script);
+}
+
+const INSTALLS = `mkdir -p "$prefix/bin"; for name in kube-apiserver kube-controller-manager; do echo "$name of conda" > "$prefix/bin/$name"; done`;
 
 /** A release index and an archive with two programs, as controller-tools publishes them. */
 async function envtestServer(options: { wrongHash?: boolean } = {}): Promise<void> {
@@ -151,10 +165,30 @@ describe("findBinary", () => {
     expect((await readFile(join(root, "builds"), "utf8")).match(/run/g)).toHaveLength(1);
   });
 
+  test("takes Kubernetes from conda-forge where there is micromamba, once for all its programs", async () => {
+    await fakeMicromamba(INSTALLS);
+    for (const name of ["kube-apiserver", "kube-controller-manager"] as const)
+      expect(await readFile(await findBinary(host, name), "utf8")).toBe(`${name} of conda\n`);
+    expect(lines).toEqual([expect.stringMatching(/^fetching Kubernetes [\d.]+ from conda-forge/)]);
+  });
+
+  test("keeps to a Kubernetes that is built already, as a release's archive brings it", async () => {
+    await fakeMicromamba(INSTALLS);
+    const built = await builtBinary(host, "kube-apiserver");
+    expect(await findBinary(host, "kube-apiserver")).toBe(built);
+  });
+
+  test("builds Kubernetes when conda-forge fails, says why, and keeps nothing half fetched", async () => {
+    await fakeMicromamba(`${INSTALLS}; echo "critical libmamba Download error" >&2; exit 1`);
+    expect(await readFile(await findBinary(host, "kube-apiserver"), "utf8")).toBe("built by a fake\n");
+    expect(lines.join()).toContain("conda-forge (critical libmamba Download error)");
+    expect(await readdir(join(cacheDirectory(host.environment), "conda"))).toEqual([]);
+  });
+
   test("says in one sentence what is missing and what to do", async () => {
     await expect(findBinary(host, "kube-apiserver")).rejects.toThrow(
       new RegExp(
-        "^kube-apiserver cannot be had: KUBEBUILDER_ASSETS is not set; the envtest download failed .*; " +
+        "^kube-apiserver cannot be had: KUBEBUILDER_ASSETS is not set; .*micromamba is not installed.*; the envtest download failed .*; " +
           `Go is not installed and Go ${GO_VERSION} cannot be fetched .*GOPROXY.*. ` +
           "Set KUBEBUILDER_ASSETS to a directory that holds kube-apiserver, or install Go .*$",
       ),
@@ -185,7 +219,7 @@ describe("findBinary", () => {
   });
 
   test("every pinned module asks for the Go version that is fetched", async () => {
-    for (const module of ["etcd", "control-plane", "capi", "kubevirt"]) {
+    for (const module of ["etcd", "control-plane", "capi", "harvester-machines"]) {
       const goMod = await readFile(join(modulePath(module), "go.mod"), "utf8");
       expect(/^go (\S+)$/m.exec(goMod)?.[1], module).toBe(GO_VERSION);
     }
