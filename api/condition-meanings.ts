@@ -232,7 +232,7 @@ export const machineMeanings: Readonly<
       VMProvisioningFailed:
         "capfn cannot create the VM. The message names what is missing, such as an image or a key pair, or quotes Harvester's refusal. capfn retries when that changes; a wrong spec needs a new template.",
       VMNameTaken:
-        "Somebody else's VM or Secret has the machine's name. Delete the Machine, whose successor has another name, or delete what is in the way.",
+        "Somebody else's VM or Secret has the machine's name. Delete the Machine, whose successor has another name, or delete what is in the way if it serves no other cluster.",
       VMProvisioningReady: "It has.",
     },
   },

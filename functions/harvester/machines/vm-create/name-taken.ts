@@ -1,5 +1,5 @@
 import { machineReasons } from "#api/condition-names.ts";
-import { lookAtAnnotation } from "#api/names.ts";
+import { lookAtAnnotation, ownerUidLabel } from "#api/names.ts";
 import type { Deps } from "#functions/contract/deps.ts";
 import { failed, requeueAfter, type Outcome } from "#functions/contract/outcome.ts";
 import { hasOwnVmName, isNeighbours } from "#functions/harvester/vm-name.ts";
@@ -33,8 +33,11 @@ export async function nameTaken(
   }
   deps.count("caphv_machine_create_errors_total");
   const again = kind === "Secret" ? ` ${LOOK_AGAIN}` : "";
+  // What capfn made for another machine may serve a cluster that this management cluster cannot see.
+  const orDelete =
+    labels?.[ownerUidLabel] === undefined ? `, or, if nobody needs the ${kind}, delete it${again}` : "";
   return failed(
     machineReasons.VMNameTaken,
-    `${kind} ${namespace ?? ""}/${name} exists on Harvester and belongs to somebody else; have the machine replaced by one of another name, or, if nobody needs the ${kind}, delete it${again}`,
+    `${kind} ${namespace ?? ""}/${name} exists on Harvester and belongs to somebody else; have the machine replaced by one of another name${orDelete}`,
   );
 }

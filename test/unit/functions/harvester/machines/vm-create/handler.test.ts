@@ -141,7 +141,7 @@ describe("vm-create", () => {
     expect(await createVm(createView(), made)).toEqual({
       kind: "failed",
       reason: "VMNameTaken",
-      message: `${kind} target/${foreign.metadata.name} exists on Harvester and belongs to somebody else; have the machine replaced by one of another name, or, if nobody needs the ${kind}, delete it${kind === "Secret" ? " and set the annotation capfn.dev/look-at to a new value" : ""}`,
+      message: `${kind} target/${foreign.metadata.name} exists on Harvester and belongs to somebody else; have the machine replaced by one of another name${"labels" in foreign.metadata ? "" : `, or, if nobody needs the ${kind}, delete it`}`,
     });
     expect(made.harvesterApi.peek(type, foreign.metadata)).toEqual(before);
   });
