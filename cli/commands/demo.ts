@@ -22,6 +22,7 @@ export function addDemoCommand(program: Command, terminal: Terminal): void {
       "Starts etcd, kube-apiservers for management, Harvester and workload cluster, the real Cluster API core, a simulated Harvester and capfn;\n" +
         "makes a Cluster with three workers, scales 3 -> 5 -> 1 -> deleted, shows what happens and what it costs, and checks that nothing is left.\n" +
         "The first run builds the programs it starts, which can take a quarter of an hour, and keeps them. With --programs it fetches them instead.\n" +
+        "Where `npm test` has built Harvester's own controllers and webhooks, root gets those in place of simulated ones, unless --keep is given.\n" +
         "With --on incus nothing is simulated: kubeadm makes a real cluster in containers of a real LXD, which is scaled, loses a node and gets another.\n" +
         "That needs root on Debian 12; elsewhere the demo with the simulated Harvester runs. Its first run takes half an hour, later ones some minutes.",
     )

@@ -8,6 +8,7 @@ import { startWitness } from "#cli/demo/witness.ts";
 import { viewLab } from "#cli/view/view-lab.ts";
 import { memoryLedger } from "#events/sources/memory-ledger.ts";
 import { prepareDemo } from "#lab/control-plane/demo-programs.ts";
+import { areRealPartsBuilt } from "#lab/harvester/real/parts.ts";
 import { FAST_TIMES, REALISTIC_TIMES, type SimulatorTimes } from "#lab/harvester/times.ts";
 import { labUsers, startLab, type Lab } from "#lab/lab.ts";
 import { startRunningOperator, type RunningOperator } from "#operator/operator.ts";
@@ -44,7 +45,7 @@ export async function runDemo(options: DemoOptions, terminal: Terminal): Promise
   const isRealistic = options.realistic === true;
   const times = isRealistic ? REALISTIC_TIMES : WATCHABLE_TIMES;
   const timeoutMs = isRealistic ? ACT_MS.realistic : ACT_MS.quick;
-  lines.headline("Starting control planes, Cluster API core and a simulated Harvester");
+  lines.headline("Starting control planes, Cluster API core and Harvester");
   await prepareDemo(host, options.programs ?? environment.get("CAPFN_DEMO_PROGRAMS"));
   if (options.keep === true) {
     const show =
@@ -52,7 +53,9 @@ export async function runDemo(options: DemoOptions, terminal: Terminal): Promise
     await keepDemo({ host, lines, times, timeoutMs, show }, terminal);
     return;
   }
-  await using lab = await startLab(host, { times, core: true, workload: true });
+  const harvester = (await areRealPartsBuilt(host)) ? "real" : "simulated";
+  await using lab = await startLab(host, { times, core: true, workload: true, harvester });
+  for (const line of whatIsReal(lab)) lines.detail(line);
   await prepare(lab, clock);
   const running = await startRunningOperator({
     management: lab.management.clientConfigFor(labUsers.capfn),
@@ -81,4 +84,11 @@ export async function runDemo(options: DemoOptions, terminal: Terminal): Promise
     await page?.close();
     await running.stop();
   }
+}
+
+function whatIsReal({ realParts }: Lab): readonly string[] {
+  return [
+    `Real: ${["etcd", "the API servers", "Cluster API core", "capfn", ...realParts].join(", ")}.`,
+    `Simulated: Harvester's ${realParts.length === 0 ? "controllers, " : ""}hosts and VMs, the kubelets.`,
+  ];
 }

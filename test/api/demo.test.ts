@@ -1,6 +1,9 @@
 import { afterAll, describe, expect, it } from "vitest";
 import * as z from "zod";
+import { openOwnNetwork } from "#lab/harvester/real/network.ts";
+import { areRealPartsBuilt } from "#lab/harvester/real/parts.ts";
 import { capfn, endCapfn } from "#test/support/command-line.ts";
+import { testHost } from "#test/support/control-planes.ts";
 
 const resultSchema = z.looseObject({
   machinesCreated: z.number(),
@@ -16,11 +19,20 @@ const resultSchema = z.looseObject({
 
 afterAll(endCapfn);
 
+async function canRunRealParts(): Promise<boolean> {
+  const network = await openOwnNetwork(testHost());
+  if ("missing" in network) return false;
+  await network[Symbol.asyncDispose]();
+  return areRealPartsBuilt(testHost());
+}
+
 // Cluster API core, four API servers and a dozen acts: a minute on a quiet machine, several on a busy one.
 describe("capfn demo --json", { timeout: 400_000 }, () => {
   it("makes five machines with the real Cluster API core, takes them away, leaves nothing and stays within its goals [check 99]", async () => {
+    const isReal = await canRunRealParts();
     const { code, stdout, stderr } = await capfn("demo", "--json");
     expect({ code, stderr: code === 0 ? "" : stderr }).toEqual({ code: 0, stderr: "" });
+    expect(stderr).toMatch(isReal ? /Real: .*KubeVirt/ : /Simulated: Harvester's controllers/);
     const result = resultSchema.parse(JSON.parse(stdout.trim().split("\n").at(-1) ?? ""));
     expect(result).toMatchObject({ machinesCreated: 5, machinesDeleted: 5, leftovers: 0 });
     expect(result.harvesterRequestsPerCreate).toBeLessThanOrEqual(5);

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { findBinary } from "#lab/control-plane/assets.ts";
+import { findBinary, isBuilt } from "#lab/control-plane/assets.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
@@ -29,6 +29,11 @@ export interface RealPartsPlace {
   readonly user: string;
   /** With all rights. */
   readonly client: KubeClient;
+}
+
+/** Whether they can be started without minutes of compiling. */
+export async function areRealPartsBuilt(host: ControlPlaneHost): Promise<boolean> {
+  return (await Promise.all(PROGRAMS.map(({ binary }) => isBuilt(host, binary)))).every(Boolean);
 }
 
 /** Starts Harvester's and KubeVirt's own controllers and webhooks; resolves when all answer. */
