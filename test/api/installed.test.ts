@@ -4,6 +4,8 @@ import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { prepareDemo } from "#lab/control-plane/demo-programs.ts";
+import { rke2Manifests } from "#lab/control-plane/third-party-manifests.ts";
 import { version } from "#platform/version.ts";
 import { singleFile } from "#release/command-line/single-file.ts";
 import { clusterProgram } from "#test/e2e/cluster/programs.ts";
@@ -22,6 +24,8 @@ let clone: string;
 let commit: string;
 
 beforeAll(async () => {
+  // The demo gets none of this machine's variables, so it may reach no module proxy.
+  await Promise.all([prepareDemo(testHost(), undefined), rke2Manifests(testHost())]);
   folder = await mkdtemp(join(tmpdir(), "capfn-installed-"));
   clone = join(folder, "clone");
   await mkdir(clone);
