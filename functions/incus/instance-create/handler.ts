@@ -96,7 +96,7 @@ async function make(
 function nameTaken({ own }: Plan): Outcome {
   return failed(
     lxcMachineReasons.InstanceNameTaken,
-    `instance ${own.meta.name} exists and belongs to somebody else; delete it if nobody needs it, or have the machine replaced by one of another name`,
+    `instance ${own.meta.name} exists and belongs to somebody else; have the machine replaced by one of another name`,
   );
 }
 

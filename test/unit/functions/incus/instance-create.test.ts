@@ -71,7 +71,11 @@ test("a name that is taken is told by a look, whatever the server says [check 27
     const said = { connection: "incus", what: "POST /instances", status, words: "it already exists" };
     const refuse = () => Promise.reject(serverRefusal(said));
     const { run } = await created({ create: refuse, get: () => Promise.resolve(foreign) });
-    expect(await run()).toMatchObject({ kind: "failed", reason: "InstanceNameTaken" });
+    expect(await run()).toMatchObject({
+      kind: "failed",
+      reason: "InstanceNameTaken",
+      message: expect.not.stringContaining("delete"),
+    });
   }
 });
 
