@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { providerDefinitions, startProviders } from "#lab/cluster-api/providers.ts";
 import { clusterApiCrds, startClusterApiCore } from "#lab/control-plane/cluster-api-core.ts";
 import {
@@ -94,7 +95,8 @@ export async function startLab(host: ControlPlaneHost, options: LabOptions): Pro
   const users = [labUsers.capfn, labUsers.simulator, labUsers.core].map((name) => ({
     name,
     groups: ["system:masters"],
-    token: `${name}-token`,
+    // Beside Harvester's own programs an API server listens at more than loopback.
+    token: network === undefined ? `${name}-token` : randomBytes(16).toString("hex"),
   }));
   const [crds, coreCrds] = await Promise.all([
     options.core === "published" ? publishedHarvesterCrds(host) : harvesterCrds(host),
