@@ -132,13 +132,14 @@ export async function findBinary(host: ControlPlaneHost, name: BinaryName): Prom
     tried.push(`KUBEBUILDER_ASSETS (${assets}) does not hold it`);
   } else tried.push("KUBEBUILDER_ASSETS is not set");
 
-  if (await isBuilt(host, name)) return builtBinary(host, name);
-
-  if (source.module === "control-plane") {
+  // The API server decides for both: a controller manager must not be the newer one.
+  if (source.module === "control-plane" && !(await isBuilt(host, "kube-apiserver"))) {
     const kubernetes = await condaKubernetes(host);
     if ("programs" in kubernetes) return join(kubernetes.programs, name);
     tried.push(kubernetes.missing);
   }
+  if (await isBuilt(host, name)) return builtBinary(host, name);
+
   if (source.envtest) {
     try {
       return join(await envtestBinaries(host), name);

@@ -7,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { cached, cacheDirectory } from "#lab/control-plane/asset-cache.ts";
 import { builtBinary, findBinary } from "#lab/control-plane/assets.ts";
+import { condaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
 import { goArchitecture } from "#lab/control-plane/envtest-download.ts";
 import { modulePath } from "#lab/control-plane/go-build.ts";
 import { GO_VERSION } from "#lab/control-plane/go-toolchain.ts";
@@ -182,7 +183,26 @@ describe("findBinary", () => {
     await fakeMicromamba(`${INSTALLS}; echo "critical libmamba Download error" >&2; exit 1`);
     expect(await readFile(await findBinary(host, "kube-apiserver"), "utf8")).toBe("built by a fake\n");
     expect(lines.join()).toContain("conda-forge (critical libmamba Download error)");
-    expect(await readdir(join(cacheDirectory(host.environment), "conda"))).toEqual([]);
+    expect(await readdir(join(cacheDirectory(host.environment), "conda"))).toEqual([
+      expect.stringMatching(/\.failed$/),
+    ]);
+  });
+
+  test("asks conda-forge again an hour after it has failed, and not before", async () => {
+    await fakeMicromamba("exit 1");
+    await condaKubernetes(host);
+    await fakeMicromamba(INSTALLS);
+    expect(await condaKubernetes(host)).toEqual({
+      missing: expect.stringContaining("tried again in an hour"),
+    });
+    const clock = { ...host.clock, now: () => host.clock.now() + 3_601_000 };
+    expect(await condaKubernetes({ ...host, clock })).toHaveProperty("programs");
+  });
+
+  test("takes no newer controller manager for an API server of conda-forge", async () => {
+    await fakeMicromamba(INSTALLS);
+    await builtBinary(host, "kube-controller-manager");
+    expect(await findBinary(host, "kube-controller-manager")).toContain("conda");
   });
 
   test("says in one sentence what is missing and what to do", async () => {
