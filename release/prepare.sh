@@ -4,4 +4,5 @@ if ! command -v rolldown >/dev/null; then
   echo 'error: npm cannot build capfn in this install; run: npm pack <git URL> && npm install --global ./capfn-*.tgz' >&2
   exit 1
 fi
+sh release/link-node.sh
 exec node release/image/build.ts --only-program
