@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { ownerNamespaceLabel } from "#api/names.ts";
+import { clusterUidLabel, ownerNamespaceLabel } from "#api/names.ts";
 import { labelValue } from "#functions/harvester/ownership.ts";
+import { clusterIdentity, type HarvesterClusterBody } from "#platform/cluster-api/harvester-cluster.ts";
 import {
   identityOf,
   OWN_NAMES_ANNOTATION,
@@ -36,10 +37,17 @@ export function hasOwnVmName({ metadata }: Own): boolean {
 }
 
 /**
- * Whether what stands under the VM's name was made for a machine of another namespace, whose VMs are in the same one on Harvester. Of anything else nobody
- * can tell that it is not this machine's: one that was restored without its identity would get a second VM.
+ * Whether what stands under the VM's name was made for another cluster, of this management cluster or another. Of anything else nobody can tell that it is
+ * not this machine's: one that was restored without its identity would get a second VM.
  */
-export function isNeighbours(labels: Readonly<Record<string, string>> | undefined, own: Own): boolean {
-  const namespace = labels?.[ownerNamespaceLabel];
-  return namespace !== undefined && namespace !== labelValue(own.meta.namespace ?? "");
+export function isNeighbours(
+  labels: Readonly<Record<string, string>> | undefined,
+  own: Own,
+  cluster: Seen<HarvesterClusterBody>,
+): boolean {
+  const differs = (label: string, ours: string): boolean => (labels?.[label] ?? ours) !== ours;
+  return (
+    differs(ownerNamespaceLabel, labelValue(own.meta.namespace ?? "")) ||
+    differs(clusterUidLabel, clusterIdentity(cluster))
+  );
 }

@@ -16,14 +16,14 @@ async function prepared(play: Play): Promise<void> {
   await play.lives.start();
 }
 
-function foreignVm({ names }: Play, name: string) {
+function foreignVm({ names }: Play, name: string, labels: Readonly<Record<string, string>> = {}) {
   return {
     apiVersion: "kubevirt.io/v1",
     kind: "VirtualMachine",
     metadata: {
       name: names.machine(name),
       namespace: names.target,
-      labels: { "capfn.dev/owner-uid": "somebody" },
+      labels: { "capfn.dev/owner-uid": "somebody", ...labels },
     },
     spec: {
       runStrategy: "Halted",
@@ -54,6 +54,27 @@ test("a foreign VM of the machine's name is named, left alone, and survives the 
   expect(
     history.all("H", "ippools").map((pool) => (pool["status"] as { available: number }).available),
   ).toEqual([20]);
+  expectSound(play);
+});
+
+test("a machine comes up beside its namesake of another management cluster, and leaves that one's VM", async () => {
+  await using play = stage.open();
+  const { actor, names } = play;
+  await prepared(play);
+  const { H } = actor.theatre.clients;
+  const labels = {
+    "capfn.dev/owner-name": names.machine("m1"),
+    "capfn.dev/owner-namespace": names.namespace,
+    "capfn.dev/cluster-uid": "theirs",
+  };
+  const { metadata } = await H.create(virtualMachines, foreignVm(play, "m1", labels));
+  await actor.createMachine("m1");
+  await condition(play, "m1", machineConditions.VMRunning, { status: "True" });
+  await actor.deleteMachine("m1");
+  await actor.gone("m1");
+  await play.rest();
+  expect((await H.get(virtualMachines, metadata))?.metadata.uid).toBe(metadata.uid);
+  expect(leftOnHarvester(play)).toEqual([`virtualmachines ${names.machine("m1")}`]);
   expectSound(play);
 });
 

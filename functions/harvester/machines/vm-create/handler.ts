@@ -49,7 +49,7 @@ export async function createVm(view: CreateView, deps: Deps): Promise<Outcome> {
     const { meta, metadata } = view.related.vm;
     return isOurs(view.related.vm, own)
       ? done()
-      : nameTaken(deps, own, "VirtualMachine", { ...meta, labels: metadata.labels });
+      : nameTaken(deps, plan, "VirtualMachine", { ...meta, labels: metadata.labels });
   }
   const missing = missingOnHarvester(view);
   if (missing.length > 0) return waiting(plan, deps, missing);
@@ -109,7 +109,7 @@ async function write(
     const found = await harvester.get(secrets, secret.metadata);
     if (found !== undefined && (await clearAfterNamesake(harvester, plan, found)))
       return requeueAfter(0, "what an earlier machine of this name had left is deleted");
-    return nameTaken(deps, own, "Secret", { ...secret.metadata, labels: found?.metadata.labels });
+    return nameTaken(deps, plan, "Secret", { ...secret.metadata, labels: found?.metadata.labels });
   }
   try {
     await harvester.create(virtualMachines, vm);
@@ -117,7 +117,7 @@ async function write(
     if (!isKubeError(error, "alreadyExists")) throw error;
     const found = await harvester.get(virtualMachines, vm.metadata);
     if (found === undefined) throw error;
-    if (!isOurs(ownedBy(found), own)) return nameTaken(deps, own, "VirtualMachine", found.metadata);
+    if (!isOurs(ownedBy(found), own)) return nameTaken(deps, plan, "VirtualMachine", found.metadata);
     const at = onHarvester(own, plan.harvesterCluster);
     const reason = "an earlier attempt created the VM";
     return at === undefined

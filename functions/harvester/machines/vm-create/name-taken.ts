@@ -4,8 +4,8 @@ import type { Deps } from "#functions/contract/deps.ts";
 import { failed, requeueAfter, type Outcome } from "#functions/contract/outcome.ts";
 import { hasOwnVmName, isNeighbours } from "#functions/harvester/vm-name.ts";
 import { ensureFinalizer } from "#functions/harvester/machine-lifecycle.ts";
-import { OWN_NAMES_ANNOTATION, type HarvesterMachineBody } from "#platform/cluster-api/harvester-machine.ts";
-import type { Seen } from "#platform/kube/view.ts";
+import type { Plan } from "#functions/harvester/machines/vm-create/plan.ts";
+import { OWN_NAMES_ANNOTATION } from "#platform/cluster-api/harvester-machine.ts";
 
 /** For what is mended on Harvester where no watch looks. */
 export const LOOK_AGAIN = `and set the annotation ${lookAtAnnotation} to a new value`;
@@ -18,16 +18,16 @@ interface Found {
 }
 
 /**
- * Beside the VM of a machine that has the same name in another namespace, this one's gets a name that no other can have. Everything else that is in the way
+ * Beside the VM of a machine that has the same name in another cluster, this one's gets a name that no other can have. Everything else that is in the way
  * is told and left alone.
  */
 export async function nameTaken(
   deps: Pick<Deps, "management" | "count">,
-  own: Seen<HarvesterMachineBody>,
+  { own, harvesterCluster }: Plan,
   kind: "VirtualMachine" | "Secret",
   { namespace, name, labels }: Found,
 ): Promise<Outcome> {
-  if (isNeighbours(labels, own) && !hasOwnVmName(own)) {
+  if (isNeighbours(labels, own, harvesterCluster) && !hasOwnVmName(own)) {
     await ensureFinalizer(deps, own, { [OWN_NAMES_ANNOTATION]: "vm" });
     return requeueAfter(0, "the VM gets a name that nobody else can have");
   }

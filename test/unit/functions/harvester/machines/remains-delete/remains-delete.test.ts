@@ -171,7 +171,7 @@ describe("a machine of the name of one that has left a Secret", () => {
     expect(deps.harvesterApi.peek(persistentVolumeClaims, at("m-0-disk-0-old1d"))).toBeUndefined();
   });
 
-  test("does not when the former one still has a VM, or was another management cluster's", async () => {
+  test("leaves the disks when the former one still has a VM, or was another management cluster's", async () => {
     const vm = {
       apiVersion: "kubevirt.io/v1",
       kind: "VirtualMachine",
@@ -182,9 +182,12 @@ describe("a machine of the name of one that has left a Secret", () => {
       ...secret,
       metadata: { ...secret.metadata, labels: { ...labels, "capfn.dev/cluster-uid": "theirs" } },
     };
-    for (const more of [vm, theirs]) {
+    for (const [more, reason] of [
+      [vm, "VMNameTaken"],
+      [theirs, "the VM gets a name that nobody else can have"],
+    ] as const) {
       const { deps, world } = start(more);
-      expect(await world.run(vmCreate, ["m-0"])).toMatchObject({ "m-0": { reason: "VMNameTaken" } });
+      expect(await world.run(vmCreate, ["m-0"])).toMatchObject({ "m-0": { reason } });
       expect(deps.harvesterApi.peek(persistentVolumeClaims, at("m-0-disk-0-old1d"))).toBeDefined();
     }
   });

@@ -49,8 +49,11 @@ describe("the name of a machine's VM", () => {
   });
 });
 
-describe("beside a machine of the same name in another namespace", () => {
-  const labels = { "capfn.dev/owner-uid": "other", "capfn.dev/owner-namespace": "team-b" };
+describe.each([
+  ["namespace", { "capfn.dev/owner-namespace": "team-b" }],
+  ["management cluster", { "capfn.dev/owner-namespace": "demo", "capfn.dev/cluster-uid": "theirs" }],
+])("beside a machine of the same name in another %s", (_where, whose) => {
+  const labels = { "capfn.dev/owner-uid": "other", ...whose };
 
   it.each([
     ["VM", virtualMachines, "m-0"],
