@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { watch } from "node:fs";
-import { access, link, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { access, link, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 import { sleep } from "#platform/process/clock.ts";
 import type { Environment } from "#platform/process/environment.ts";
@@ -33,6 +33,7 @@ export async function cached(
   const release = await lock(host, `${path}.lock`, relativePath);
   try {
     if (await exists(path)) return path;
+    await removeUnfinished(path);
     const target = `${path}.${process.pid}-${randomBytes(4).toString("hex")}.tmp`;
     try {
       await produce(target);
@@ -43,6 +44,15 @@ export async function cached(
     return path;
   } finally {
     await release();
+  }
+}
+
+/** What processes that were killed have left of their work on `path`. */
+async function removeUnfinished(path: string): Promise<void> {
+  for (const name of await readdir(dirname(path))) {
+    const [, of, pid] = /^(.+)\.(\d+)-[0-9a-f]{8}\.tmp$/.exec(name) ?? [];
+    if (of === basename(path) && !isRunning(Number(pid)))
+      await rm(join(dirname(path), name), { recursive: true, force: true });
   }
 }
 

@@ -247,11 +247,12 @@ describe("findBinary", () => {
 });
 
 describe("cached", () => {
-  test("breaks the lock of a process that no longer runs", async () => {
+  test("breaks the lock of a process that no longer runs, and removes what it had half made", async () => {
     const path = join(cacheDirectory(host.environment), "thing");
     await mkdir(dirname(path), { recursive: true });
     // Process ids end far below this on every system that is supported.
     await writeFile(`${path}.lock`, "2147483646");
+    await program(`${path}.2147483646-0123abcd.tmp/bin/half`, "exit");
     const made = await cached(host, "thing", (target) => writeFile(target, "made"));
     expect(await readFile(made, "utf8")).toBe("made");
     expect(await leftFiles()).toEqual(["thing"]);
