@@ -47,7 +47,7 @@ export interface ClusterStage {
   balancer(): Loose;
   /** kube-vip gives the Service an address. */
   giveServiceAddress(ip: string): void;
-  /** Harvester gives the LoadBalancer an address. */
+  /** Harvester gives the LoadBalancer an address, and calls it ready. */
   giveBalancerAddress(ip: string): void;
   /** The first VM of the control plane comes into being. */
   addControlPlane(name?: string, labels?: Record<string, string>): void;
@@ -89,7 +89,11 @@ export function clusterStage(functions: readonly StepFunction[], options: StageO
     balancer: () => deps.harvesterApi.peek(loadBalancers, inTarget),
     giveServiceAddress: (ip) =>
       put(deps.harvesterApi.peek(services, inTarget), { loadBalancer: { ingress: [{ ip }] } }),
-    giveBalancerAddress: (address) => put(deps.harvesterApi.peek(loadBalancers, inTarget), { address }),
+    giveBalancerAddress: (address) =>
+      put(deps.harvesterApi.peek(loadBalancers, inTarget), {
+        address,
+        conditions: [{ type: "Ready", status: "True" }],
+      }),
     addControlPlane: (name = "cp-0", labels = { "capfn.dev/owner-namespace": "demo" }) => {
       const labelled = {
         labels: { "cluster.x-k8s.io/cluster-name": "demo", "cluster.x-k8s.io/control-plane": "" },

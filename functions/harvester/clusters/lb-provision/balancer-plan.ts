@@ -21,7 +21,6 @@ import {
   poolNameOf,
   type LoadBalancerProvisionView,
 } from "#functions/harvester/clusters/lb-provision/world.ts";
-import type { Verdict } from "#functions/lifecycle/cluster-report.ts";
 import { endpointOf } from "#functions/lifecycle/owner-cluster.ts";
 import { ENDPOINT_ANNOTATION } from "#platform/cluster-api/harvester-cluster.ts";
 import { givenAddress, ingressAddress, type LoadBalancer } from "#platform/harvester/load-balancer.ts";
@@ -65,7 +64,7 @@ export function planWithBalancer(
 export function withAddress(
   view: LoadBalancerProvisionView,
   address: string,
-  verdict: Verdict,
+  said: LoadBalancerPlan,
 ): LoadBalancerPlan {
   const endpoint = endpointOf(view.object);
   if (endpoint !== undefined && endpoint.host !== address) {
@@ -76,7 +75,7 @@ export function withAddress(
   }
   const isWritten = endpoint !== undefined && isMarked(view);
   const step = isWritten ? nothing.step : ({ kind: "writeEndpoint", host: address } as const);
-  return { ...nothing, step, verdict };
+  return { ...said, step };
 }
 
 /** Whether the object says that its endpoint is the address of a load balancer of ours. */
@@ -113,18 +112,23 @@ function surplus(
 }
 
 /** What Harvester says of a LoadBalancer that has its address, in our words: its own message is the text of an error. */
-function health(name: string, address: string, { status }: Seen<LoadBalancer>): Verdict {
+function health(name: string, address: string, { status }: Seen<LoadBalancer>): LoadBalancerPlan {
   const ready = status.conditions.find(({ type }) => type === "Ready");
-  if (ready?.status !== "False") {
+  if (ready?.status === "True") {
     const message = `LoadBalancer ${name} serves at ${address}`;
-    return { status: "True", reason: clusterReasons.LoadBalancerReady, message };
+    return { ...nothing, verdict: { status: "True", reason: clusterReasons.LoadBalancerReady, message } };
+  }
+  if (ready?.status !== "False") {
+    return underWay(
+      `LoadBalancer ${name} has address ${address}; Harvester has not said yet whether it is ready`,
+    );
   }
   const [, cause] = causes.find(([words]) => ready.message.includes(words)) ?? [
     "",
     "Harvester says that it is not ready: its condition Ready says why",
   ];
   const message = `LoadBalancer ${name} has address ${address} and serves nobody: ${cause}`;
-  return { status: "False", reason: clusterReasons.LoadBalancerHealthcheckFailed, message };
+  return stuck(clusterReasons.LoadBalancerHealthcheckFailed, message);
 }
 
 /** Harvester's errors (harvester-load-balancer, `pkg/controller/loadbalancer`), and what they mean. */

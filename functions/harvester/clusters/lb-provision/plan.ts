@@ -64,11 +64,8 @@ export function planOf(view: LoadBalancerProvisionView): LoadBalancerPlan {
     );
   const pool = formerPool(view, address);
   if (pool !== undefined) return todo({ kind: "giveBack", pool, inUse: address });
-  return withAddress(view, address, {
-    status: "False",
-    reason: clusterReasons.LoadBalancerNoBackendMachine,
-    message: `address ${address} is reserved; the load balancer is made with the first control plane VM`,
-  });
+  const message = `address ${address} is reserved; the load balancer is made with the first control plane VM`;
+  return withAddress(view, address, stuck(clusterReasons.LoadBalancerNoBackendMachine, message));
 }
 
 /** The pool that the spec named before, when it still holds an address for the load balancer, and not the one in use. */

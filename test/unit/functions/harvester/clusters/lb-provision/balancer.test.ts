@@ -210,6 +210,15 @@ describe("a LoadBalancer that serves", () => {
     expect(stage.condition("LoadBalancerReady")).toBe("True/LoadBalancerReady");
   });
 
+  test("is not called ready before Harvester has said that it is", async () => {
+    const stage = await serving();
+    const { status } = stage.balancer();
+    stage.deps.harvesterApi.put({ ...stage.balancer(), status: { ...status, conditions: [] } });
+    await stage.world.run(lbProvision, ["demo"]);
+    expect(stage.condition("LoadBalancerReady")).toBe("False/LoadBalancerNotReady");
+    expect(stage.message("LoadBalancerReady")).toMatch(/Harvester has not said yet whether it is ready$/);
+  });
+
   test("is repaired when somebody changes it [check 37]", async () => {
     const stage = await serving();
     const before = stage.balancer().spec;

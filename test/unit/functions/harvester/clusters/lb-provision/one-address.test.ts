@@ -54,7 +54,8 @@ function controllerTurn(stage: ClusterStage): void {
   const held = Object.keys(entries).find((address) => entries[address] === HOLDER);
   if ((status.allocatedAddress?.ipPool ?? "") !== "") {
     // It notes what the Service had before: kube-vip comes after it.
-    stage.deps.harvesterApi.put({ ...balancer, status: { ...status, address: servedAt(stage) } });
+    const conditions = [{ type: "Ready", status: "True" }];
+    stage.deps.harvesterApi.put({ ...balancer, status: { ...status, address: servedAt(stage), conditions } });
     stage.giveServiceAddress(status.allocatedAddress.ip);
     return;
   }
