@@ -95,11 +95,11 @@ export const clusterMeanings: Readonly<
     meaning: "The control plane's load balancer has its address and reaches an API server.",
     reasons: {
       LoadBalancerNotReady:
-        "It has no address yet, its pool is missing or malformed, or two listeners clash. The message says which.",
+        "Harvester has not given it an address or checked it yet, its pool is missing or malformed, or two listeners clash. The message says which.",
       LoadBalancerAddressChanged:
         "It has another address than `spec.controlPlaneEndpoint`, which capfn never moves. The message says how to [get the address back](../tasks/cluster.md#the-endpoint).",
       LoadBalancerNameTaken:
-        "Another owner's object has the load balancer's name. capfn leaves it alone; rename or delete it.",
+        "Another owner's object has the load balancer's name. capfn leaves it alone. Give the cluster another name.",
       LoadBalancerPoolExhausted: "The pool is full. capfn takes the first address that becomes free.",
       LoadBalancerNoBackendMachine:
         "The address is reserved; no control plane VM exists yet. `Ready` does not wait for this.",
@@ -273,6 +273,8 @@ export const machineMeanings: Readonly<
       NodeInitialized: "It has.",
       NodeWithoutAddress:
         "Neither Node nor machine has an IP address after three minutes. Use an image with the QEMU guest agent, or a static address.",
+      NodeWithoutZone:
+        "Harvester has not said for three minutes which host the VM runs on. Fix the connection, or label the Node with its zone.",
       NodeAmbiguous:
         "Several Nodes have the machine's name or address. Delete the ones that are not its own.",
     },

@@ -227,6 +227,7 @@ export const machineReasons = {
   NodeInitialized: "NodeInitialized",
   NodeAmbiguous: "NodeAmbiguous",
   NodeWithoutAddress: "NodeWithoutAddress",
+  NodeWithoutZone: "NodeWithoutZone",
   // Diagnosed
   ...diagnosisReasons,
   /** Addition: the machine has joined, or its VM is another one. */

@@ -87,11 +87,20 @@ async function initialise(
 function lacking({ meta }: Seen<Node>, wait: NodeWait, now: Date): Outcome {
   const leftMs = wait.until.getTime() - now.getTime();
   if (leftMs > 0) return requeueAfter(leftMs, `Node ${meta.name} may get its ${wait.for} until then`);
-  return failed(
-    machineReasons.NodeWithoutAddress,
-    `Node ${meta.name} stays tainted as uninitialised: it has no IP address, and none of the machine is known; give the image the QEMU guest agent, or the machine a static address`,
-  );
+  const [reason, why] = LACKS[wait.for];
+  return failed(reason, `Node ${meta.name} stays tainted as uninitialised: ${why}`);
 }
+
+const LACKS = {
+  address: [
+    machineReasons.NodeWithoutAddress,
+    "it has no IP address, and none of the machine is known; give the image the QEMU guest agent, or the machine a static address",
+  ],
+  zone: [
+    machineReasons.NodeWithoutZone,
+    "Harvester does not say which host its VM runs on; fix the connection to Harvester, or give the Node the label topology.kubernetes.io/zone",
+  ],
+} as const;
 
 /** Takes back what an earlier attempt reported, now that there is one Node. */
 async function clearFailure(type: ResourceType, { object }: NodeInitEvent, deps: Deps): Promise<void> {

@@ -10,10 +10,8 @@ const TOPOLOGY = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"
 
 /** How long a young Node has for its kubelet's first word of addresses, be it a host name: that may write over what is there. */
 const FIRST_WORD_MS = 10_000;
-/** How long a young Node waits for its host to be known. After that it goes without its zone. */
-const HOST_WAIT_MS = 60_000;
-/** How long it waits for an address before that is told; a guest agent reports within seconds. */
-const ADDRESS_WAIT_MS = 180_000;
+/** How long it waits for an address, or for its host to be known, before that is told; either takes seconds. */
+const TOLD_AFTER_MS = 180_000;
 
 /** What is known of a machine that its Node may lack. */
 export interface MachineFacts {
@@ -26,7 +24,7 @@ export interface MachineFacts {
 
 /** What an uninitialised Node cannot be given yet. */
 export interface NodeWait {
-  readonly for: "address" | "host";
+  readonly for: "address" | "zone";
   readonly until: Date;
 }
 
@@ -57,14 +55,13 @@ export function nodePlan(seen: Seen<Node>, facts: MachineFacts, now = new Date(0
   const missing = ipsOf(seen).length === 0;
   const ips = firstOfEachFamily(facts.addresses);
   if (missing && ips.length === 0) {
-    const wait = { for: "address", until: after(ADDRESS_WAIT_MS) } as const;
+    const wait = { for: "address", until: after(TOLD_AFTER_MS) } as const;
     return { node: guarded(seen, identity), wait };
   }
   const added = ips.map((address) => ({ type: "InternalIP", address }));
   const status = missing && { addresses: [...added, ...seen.status.addresses] };
-  const hostKnownBy = after(HOST_WAIT_MS);
-  if (facts.host === undefined && metadata.labels[TOPOLOGY[0]] === undefined && now < hostKnownBy) {
-    return { ...status, node: guarded(seen, identity), wait: { for: "host", until: hostKnownBy } };
+  if (facts.host === undefined && metadata.labels[TOPOLOGY[0]] === undefined) {
+    return { ...status, node: guarded(seen, identity), wait: { for: "zone", until: after(TOLD_AFTER_MS) } };
   }
   const labels = TOPOLOGY.flatMap((label): JsonPatchOperation[] => {
     const value = facts.host?.[label] ?? "";

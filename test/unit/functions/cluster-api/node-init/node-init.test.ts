@@ -161,7 +161,7 @@ describe("node-init", () => {
       expect(await world.after(10_000, step)).toBe(2);
     });
 
-    it("leaves the taint for a minute while the host is not known", async () => {
+    it("leaves the taint until the host is known, and says so on the machine after a while", async () => {
       const world = hosted();
       const young = bare();
       young["metadata"].creationTimestamp = world.now.toISOString();
@@ -170,9 +170,18 @@ describe("node-init", () => {
       world.unlisted.add(HARVESTER);
       await world.run(step);
       expect(world.peek(nodes)["spec"]).toEqual({ providerID: PROVIDER_ID, taints: [uninitialized] });
-      expect(world.need(step)).toEqual(new Date(world.now.getTime() + 60_000));
-      await world.after(60_000, step);
-      expect(world.peek(nodes)["spec"]).toEqual({ providerID: PROVIDER_ID, taints: [] });
+      expect(world.need(step)).toEqual(new Date(world.now.getTime() + 180_000));
+      world.edit(nodes, (object) => (object["metadata"].creationTimestamp = "2020-01-01T00:00:00Z"));
+      expect(await world.run(step)).toMatchObject({ kind: "failed", reason: "NodeWithoutZone" });
+      expect(world.peek(nodes)["spec"]).toEqual({ providerID: PROVIDER_ID, taints: [uninitialized] });
+      const { inputs } = world.evaluate(step);
+      world.unlisted.delete(HARVESTER);
+      expect(world.evaluate(step).inputs).not.toEqual(inputs);
+      await world.settle(step);
+      expect(world.peek(nodes)).toMatchObject({
+        metadata: { labels: { "topology.kubernetes.io/zone": "b" } },
+        spec: { taints: [] },
+      });
     });
 
     it("says on the machine, after a while, that nobody knows an address, and leaves the taint", async () => {
