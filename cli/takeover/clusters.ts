@@ -2,6 +2,7 @@ import * as z from "zod";
 import { clusterNameLabel } from "#api/names.ts";
 import { clusterFinding, machineFindings, type ClusterAsFound } from "#cli/takeover/machines.ts";
 import { letIdentitiesGo, missingConsents, type Use } from "#cli/takeover/identities.ts";
+import { ownNameFindings } from "#cli/takeover/own-names.ts";
 import { ownIds, poolFinding, renameHolders, type Holders } from "#cli/takeover/pools.ts";
 import type { Identity } from "#cli/takeover/connections.ts";
 import type { Direction, Finding, Part, Step, TakeoverWorld } from "#cli/takeover/report.ts";
@@ -73,7 +74,10 @@ async function surveyObjects(
       for await (const each of harvester.list(loadBalancers, { namespace: spec.targetNamespace }))
         loadBalancersThere.add(placeOf(each));
       const found: ClusterAsFound = { cluster, machines: machinesOf(cluster, all), vms };
-      findings.push(clusterFinding(found), ...(direction === "capfn" ? machineFindings(found) : []));
+      findings.push(
+        clusterFinding(found),
+        ...(direction === "capfn" ? machineFindings : ownNameFindings)(found),
+      );
       asked.set(`${namespace}/${name}`, { namespace, name });
     } catch (error) {
       findings.push({ about, state: "blocks", message: whyNot(error, { namespace, name }) });

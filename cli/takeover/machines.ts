@@ -8,6 +8,7 @@ import {
 } from "#api/names.ts";
 import type { Finding } from "#cli/takeover/report.ts";
 import { hadVm, isOurs, ownedBy } from "#functions/harvester/ownership.ts";
+import { vmName } from "#functions/harvester/vm-name.ts";
 import { seenAs } from "#functions/lifecycle/fresh-look.ts";
 import { harvesterMachineView } from "#platform/cluster-api/harvester-machine.ts";
 import type { KubeObject } from "#platform/kube/resource.ts";
@@ -38,7 +39,7 @@ function verdict(object: KubeObject, vms: ClusterAsFound["vms"]): Omit<Finding, 
     };
   const machine = seenAs(harvesterMachineView, object, MANAGEMENT);
   const deleting = machine.meta.deletionTimestamp !== undefined ? "is being deleted; " : "";
-  const vm = vms.get(machine.meta.name);
+  const vm = vms.get(vmName(machine));
   if (vm !== undefined && isOurs(ownedBy(vm), machine))
     return {
       state: "fine",

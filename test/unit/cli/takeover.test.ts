@@ -17,6 +17,7 @@ import {
   pods,
   secrets,
 } from "#platform/kube/resources.ts";
+import { harvesterMachine } from "#test/support/cluster-objects.ts";
 import { FakeApi } from "#test/support/fake-api.ts";
 import { FakeClock } from "#test/support/fake-clock.ts";
 
@@ -84,6 +85,30 @@ test("the way back renames the entries of machines that are here, and those of n
       },
     },
   });
+});
+
+test("the way back is blocked by names under which the Go provider would not look", async () => {
+  const management = api("management");
+  const own = (part: string) => ({ "capfn.dev/own-names": part });
+  put(management, harvesterClusters, {
+    metadata: { namespace: "demo", name: "demo", annotations: own("lb") },
+    spec: { identitySecret: identity, targetNamespace: "vms", loadBalancerConfig: { ipamType: "dhcp" } },
+  });
+  const labels = { "cluster.x-k8s.io/cluster-name": "demo" };
+  for (const [name, annotations] of [
+    ["plain", {}],
+    ["namesake", own("vm")],
+    ["v1.34", {}],
+  ] as const)
+    management.put(harvesterMachine(name, { metadata: { labels, annotations } }));
+  const { findings } = await surveyClusters(worldOf(management, api("harvester")), "caphv", new Map());
+  const blocking = findings.filter(({ state }) => state === "blocks");
+  expect(blocking.map(({ about }) => about)).toEqual([
+    "HarvesterCluster demo/demo",
+    "HarvesterMachine demo/namesake",
+    "HarvesterMachine demo/v1.34",
+  ]);
+  expect(blocking[1]?.message).toMatch(/^its VM is called namesake-[0-9a-f]{8}, and CAPHV would take/);
 });
 
 test("the way back takes our finalizer off identity Secrets, and leaves those of others", async () => {
