@@ -2190,7 +2190,7 @@ components:
         $ref: "#/components/schemas/step"
     dev.capfn.machine.changed.step:
       name: dev.capfn.machine.changed.step
-      title: "A Machine or its infrastructure changed: work for address-claim, address-withdraw, alert-resolve, balancer-configure, csr-approve, csr-approve-incus, etcd-remove, instance-create, instance-delete, instance-diagnose, instance-observe, ip-allocate, ip-release, machine-diagnose, machine-observe, machine-remediate, machine-remediate-incus, node-cert-reissue, node-cert-reissue-incus, node-init, node-init-incus, node-remediate, node-remediate-incus, pool-reclaim, remediation-report, vm-create, vm-delete, vm-start"
+      title: "A Machine or its infrastructure changed: work for address-claim, address-withdraw, alert-resolve, balancer-configure, csr-approve, csr-approve-incus, etcd-remove, instance-create, instance-delete, instance-diagnose, instance-observe, ip-allocate, ip-release, lb-provision, machine-diagnose, machine-observe, machine-remediate, machine-remediate-incus, node-cert-reissue, node-cert-reissue-incus, node-init, node-init-incus, node-remediate, node-remediate-incus, pool-reclaim, remediation-report, vm-create, vm-delete, vm-start"
       contentType: application/json
       headers:
         type: object

@@ -37,8 +37,8 @@ export function hasOwnVmName({ metadata }: Own): boolean {
 }
 
 /**
- * Whether what stands under the VM's name was made for another cluster, of this management cluster or another. Of anything else nobody can tell that it is
- * not this machine's: one that was restored without its identity would get a second VM.
+ * Whether what stands under the VM's name was made for another cluster, of this management cluster or another. A cluster that is applied anew, without
+ * its identity, is another one. Of anything else nobody can tell that it is not this machine's, restored without its identity.
  */
 export function isNeighbours(
   labels: Readonly<Record<string, string>> | undefined,

@@ -69,7 +69,7 @@ test("a machine comes up beside its namesake of another management cluster, and 
   };
   const { metadata } = await H.create(virtualMachines, foreignVm(play, "m1", labels));
   await actor.createMachine("m1");
-  await condition(play, "m1", machineConditions.VMRunning, { status: "True" });
+  await actor.provisioned("m1");
   await actor.deleteMachine("m1");
   await actor.gone("m1");
   await play.rest();

@@ -43,7 +43,7 @@ const scaled: Scenario<OnHarvester> = {
 
 const namesMeet: Scenario<OnHarvester> = {
   name: "names-meet",
-  summary: "two clusters whose load balancers would have one name have one each",
+  summary: "two clusters whose load balancers and VMs would have one name have one each",
   order: "beside",
   play: async (stage) => {
     const { lab, host } = stage;
@@ -60,7 +60,7 @@ const namesMeet: Scenario<OnHarvester> = {
     const identity = { namespace: NAMESPACE, name: "harvester-identity" };
     await management.mergePatch(secrets, identity, { metadata: { annotations } });
     await createCluster(stage, "x-meet");
-    await createCluster(stage, "meet", { namespace });
+    await createCluster(stage, "meet", { namespace, machines: ["x-meet-cp-0"] });
     const addresses = await Promise.all([
       untilServed(stage, "x-meet"),
       untilServed(stage, "meet", namespace),

@@ -23,6 +23,7 @@ export const lbProvision = defineFunction({
     "dev.capfn.cluster.created",
     "dev.capfn.cluster.changed",
     "dev.capfn.machine.created",
+    "dev.capfn.machine.changed",
     "dev.capfn.vm.created",
     "dev.capfn.ippool.changed",
     "dev.capfn.object.changed",

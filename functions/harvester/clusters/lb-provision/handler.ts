@@ -19,7 +19,7 @@ import {
   wantedBalancer,
   wantedService,
 } from "#functions/harvester/clusters/lb-provision/wanted.ts";
-import type { LoadBalancerWorld } from "#functions/harvester/clusters/lb-provision/world.ts";
+import { controlPlaneVms, type LoadBalancerWorld } from "#functions/harvester/clusters/lb-provision/world.ts";
 import { endpointOf, type Endpoint } from "#functions/lifecycle/owner-cluster.ts";
 import { writePool } from "#functions/harvester/addresses/pool-write.ts";
 import { ENDPOINT_ANNOTATION, type HarvesterClusterBody } from "#platform/cluster-api/harvester-cluster.ts";
@@ -95,7 +95,11 @@ async function act(step: Step, event: Event, deps: Deps): Promise<void> {
       // Another one was faster: the pool as it is now decides.
       if (address === undefined) return;
       // A LoadBalancer has a Service of its own.
-      if (related.service === undefined && related.balancer === undefined && related.vms.length === 0) {
+      if (
+        related.service === undefined &&
+        related.balancer === undefined &&
+        controlPlaneVms(event).length === 0
+      ) {
         await make(services, {
           metadata: { ...at, labels: serviceLabels(event) },
           spec: wantedService(address),

@@ -21,6 +21,7 @@ import {
   serviceRepair,
 } from "#functions/harvester/clusters/lb-provision/wanted.ts";
 import {
+  controlPlaneVms,
   poolNameOf,
   type LoadBalancerProvisionView,
 } from "#functions/harvester/clusters/lb-provision/world.ts";
@@ -39,7 +40,7 @@ export function planOf(view: LoadBalancerProvisionView): LoadBalancerPlan {
   const given = related.cluster && endpointOf(related.cluster);
   if (given !== undefined && endpointOf(object) === undefined)
     return todo({ kind: "takeEndpoint", endpoint: given });
-  const { balancer, service, vms } = related;
+  const { balancer, service } = related;
   if (!isEndpointOurs(view)) return providedElsewhere(view);
   const problem = listenerProblem(view) ?? poolProblem(view);
   if (problem !== undefined) return stuck(clusterReasons.LoadBalancerNotReady, problem);
@@ -52,7 +53,7 @@ export function planOf(view: LoadBalancerProvisionView): LoadBalancerPlan {
   if (balancer !== undefined) return planWithBalancer(view, balancer);
   const wanted = wantedAddress(view);
   if ("verdict" in wanted) return wanted;
-  if (vms.length > 0) return todo({ kind: "createBalancer", address: wanted.address });
+  if (controlPlaneVms(view).length > 0) return todo({ kind: "createBalancer", address: wanted.address });
   if (service === undefined) return todo({ kind: "createService", address: wanted.address });
   const patch = serviceRepair(view, wanted.address);
   if (patch !== undefined) return todo({ kind: "repairService", patch });

@@ -1,7 +1,7 @@
 import { clusterUidLabel, harvesterNames, ownerNamespaceLabel } from "#api/names.ts";
 import { claimOn, clusterLabels } from "#functions/harvester/clusters/cluster-names.ts";
 import type { LoadBalancerProvisionView } from "#functions/harvester/clusters/lb-provision/world.ts";
-import { poolNameOf } from "#functions/harvester/clusters/lb-provision/world.ts";
+import { controlPlaneVms, poolNameOf } from "#functions/harvester/clusters/lb-provision/world.ts";
 import { labelValue, machineTypeOf } from "#functions/harvester/ownership.ts";
 import { clusterIdentity } from "#platform/cluster-api/harvester-cluster.ts";
 import { formatIp, maskOf, parseIp } from "#platform/harvester/ip-address.ts";
@@ -57,11 +57,12 @@ export function listenerProblem(view: LoadBalancerProvisionView): string | undef
  * By which labels of VMs the load balancer finds its backends: the Cluster's name, and, because Clusters of one name may share a target namespace, the
  * machines' namespace and the cluster's identity. These only when every control plane VM carries them; those of earlier releases do not.
  */
-function backendSelector({ object, related }: LoadBalancerProvisionView): Record<string, string[]> {
+function backendSelector(view: LoadBalancerProvisionView): Record<string, string[]> {
+  const { object, related } = view;
   const namespace = labelValue(object.meta.namespace ?? "");
   const known = { [ownerNamespaceLabel]: namespace, [clusterUidLabel]: clusterIdentity(object) };
   const carried = Object.entries(known).filter(([label, value]) =>
-    related.vms.every(({ metadata }) => metadata.labels[label] === value),
+    controlPlaneVms(view).every(({ metadata }) => metadata.labels[label] === value),
   );
   return {
     [harvesterNames.machineType]: [machineTypeOf(related.cluster?.meta.name ?? "")],

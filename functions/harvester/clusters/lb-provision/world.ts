@@ -6,7 +6,8 @@ import {
   loadBalancerPoolName,
 } from "#functions/harvester/clusters/cluster-names.ts";
 import { poolNames } from "#functions/harvester/network-config.ts";
-import { vmName } from "#functions/harvester/vm-name.ts";
+import { isOurs } from "#functions/harvester/ownership.ts";
+import { isNeighbours, vmName } from "#functions/harvester/vm-name.ts";
 import { endpointOf, isIdle, ownerCluster } from "#functions/lifecycle/owner-cluster.ts";
 import { clusterView, type Cluster } from "#platform/cluster-api/cluster.ts";
 import {
@@ -33,7 +34,7 @@ export interface LoadBalancerWorld {
   readonly cluster: Seen<Cluster> | undefined;
   /** Machines of the cluster's control plane. */
   readonly machines: readonly Seen<HarvesterMachineBody>[];
-  /** Their VMs, as far as they exist. */
+  /** The VMs that have their names, whosever they are. */
   readonly vms: readonly Seen<VirtualMachine>[];
   /** The Service of the load balancer's name, whosever it is. */
   readonly service: Seen<Service> | undefined;
@@ -51,21 +52,17 @@ export type LoadBalancerProvisionView = View<HarvesterClusterBody, LoadBalancerW
 
 export const loadBalancerWorld = relations(harvesterClusterView)
   .one("cluster", clusterView, ownerCluster)
-  .matching(
-    "machines",
-    harvesterMachineView,
-    (own, { cluster }) =>
-      cluster === undefined || isIdle(own, cluster)
-        ? []
-        : [
-            {
-              connection: MANAGEMENT,
-              namespace: own.meta.namespace,
-              index: "controlPlaneOf",
-              value: cluster.meta.name,
-            },
-          ],
-    { wake: "membership" },
+  .matching("machines", harvesterMachineView, (own, { cluster }) =>
+    cluster === undefined || isIdle(own, cluster)
+      ? []
+      : [
+          {
+            connection: MANAGEMENT,
+            namespace: own.meta.namespace,
+            index: "controlPlaneOf",
+            value: cluster.meta.name,
+          },
+        ],
   )
   .several(
     "vms",
@@ -101,6 +98,18 @@ export const loadBalancerWorld = relations(harvesterClusterView)
     },
     { wake: "membership" },
   );
+
+/** The VMs of the control plane, as far as they exist. Not another cluster's, which has the name of a machine until that has taken one of its own. */
+export function controlPlaneVms({
+  object,
+  related,
+}: LoadBalancerProvisionView): readonly Seen<VirtualMachine>[] {
+  return related.vms.filter((vm) =>
+    related.machines.some(
+      (machine) => isOurs(vm, machine) || !isNeighbours(vm.metadata.labels, machine, object),
+    ),
+  );
+}
 
 /** The pool the spec names, or the one that is made from its inline pool, else the first of the machines; undefined with DHCP and when it names none. */
 export function poolNameOf(own: Seen<HarvesterClusterBody>): string | undefined {

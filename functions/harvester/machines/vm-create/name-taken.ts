@@ -6,6 +6,7 @@ import { hasOwnVmName, isNeighbours } from "#functions/harvester/vm-name.ts";
 import { ensureFinalizer } from "#functions/harvester/machine-lifecycle.ts";
 import type { Plan } from "#functions/harvester/machines/vm-create/plan.ts";
 import { OWN_NAMES_ANNOTATION } from "#platform/cluster-api/harvester-machine.ts";
+import { harvesterMachines } from "#platform/kube/resources.ts";
 
 /** For what is mended on Harvester where no watch looks. */
 export const LOOK_AGAIN = `and set the annotation ${lookAtAnnotation} to a new value`;
@@ -22,13 +23,18 @@ interface Found {
  * is told and left alone.
  */
 export async function nameTaken(
-  deps: Pick<Deps, "management" | "count">,
+  deps: Pick<Deps, "management" | "count" | "announce">,
   { own, harvesterCluster }: Plan,
   kind: "VirtualMachine" | "Secret",
   { namespace, name, labels }: Found,
 ): Promise<Outcome> {
   if (isNeighbours(labels, own, harvesterCluster) && !hasOwnVmName(own)) {
     await ensureFinalizer(deps, own, { [OWN_NAMES_ANNOTATION]: "vm" });
+    const message = `${kind} ${namespace ?? ""}/${name} on Harvester was made for another cluster; this machine gets a VM of its own, whose name ends in a hash`;
+    deps.announce(
+      { type: harvesterMachines, meta: own.meta },
+      { type: "Warning", reason: machineReasons.VMNameTaken, message },
+    );
     return requeueAfter(0, "the VM gets a name that nobody else can have");
   }
   deps.count("caphv_machine_create_errors_total");

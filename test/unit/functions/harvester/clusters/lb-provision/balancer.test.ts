@@ -265,6 +265,17 @@ describe("a LoadBalancer that serves", () => {
     expect(stage.balancer().spec.backendServerSelector).toHaveProperty(["capfn.dev/owner-namespace"]);
   });
 
+  test("is not made for another cluster's VM that has the name of a control plane machine", async () => {
+    const stage = await reserved();
+    const theirs = { "capfn.dev/owner-uid": "other", "capfn.dev/cluster-uid": "theirs" };
+    stage.addControlPlane("cp-0", { "capfn.dev/owner-namespace": "demo", ...theirs });
+    await stage.settle();
+    expect(stage.balancer()).toBeUndefined();
+    stage.addControlPlane("cp-1", { "capfn.dev/owner-namespace": "demo", "capfn.dev/cluster-uid": IDENTITY });
+    await stage.settle();
+    expect(stage.balancer().spec.backendServerSelector["capfn.dev/cluster-uid"]).toEqual([IDENTITY]);
+  });
+
   test("serves no VMs of a cluster that has the same name on another management cluster", async () => {
     const stage = await reserved();
     const mine = { "capfn.dev/owner-namespace": "demo", "capfn.dev/cluster-uid": IDENTITY };

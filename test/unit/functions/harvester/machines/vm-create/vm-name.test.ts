@@ -66,6 +66,7 @@ describe.each([
     };
     const made = fakeDeps({ management, harvester: [theirs] });
     expect(await createVm(createView(), made)).toMatchObject({ kind: "requeueAfter", afterMs: 0 });
+    expect(made.announced).toMatchObject([{ event: { type: "Warning", reason: "VMNameTaken" } }]);
     const own: Loose = made.management.peek(harvesterMachines, { namespace: "demo", name: "m-0" });
     expect(await createVm(createView({ metadata: own.metadata }), made)).toEqual({ kind: "done" });
     expect(made.summary().at(-1)).toMatch(/^harvester create virtualmachines target\/m-0-[0-9a-f]{8}$/);
