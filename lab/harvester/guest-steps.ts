@@ -16,6 +16,7 @@ import type { GuestStep } from "#lab/harvester/instance-lifecycle.ts";
 import { running, starting, unschedulable } from "#lab/harvester/instance-object.ts";
 import { keyOf } from "#lab/harvester/object-store.ts";
 import { chooseHost } from "#lab/harvester/placement.ts";
+import { haltAtQuota } from "#lab/harvester/quota-halt.ts";
 import { type SimulatedWorld, timeOf } from "#lab/harvester/simulated-world.ts";
 import type { BootPhase } from "#lab/harvester/times.ts";
 
@@ -38,6 +39,7 @@ export async function performStep(
       await createDisks(world, step.vm);
       return disksExist(world, step.vm) ? "look again" : "blocked";
     case "create-instance":
+      if (world.isStrict && (await haltAtQuota(world, step.vm))) return "look again";
       await createInstance(world, step.vm);
       return world.instances.get(key) === undefined ? "wait for change" : "look again";
     case "release-vm":

@@ -29,8 +29,8 @@ export interface HarvesterSimulatorOptions {
   /** Addresses of guests and load balancers that have no fixed one. */
   readonly dhcp?: { readonly rangeStart: string; readonly rangeEnd: string } | undefined;
   /**
-   * Who plays Harvester's controllers; `quick` when absent. `strict`: an address reserved beforehand is lost for a moment, and a load balancer is
-   * ready only with a healthy machine behind it, as with Harvester's. `real`: Harvester's and KubeVirt's own programs work, and the simulator plays
+   * Who plays Harvester's controllers; `quick` when absent. `strict`: an address reserved beforehand is lost for a moment, a load balancer is
+   * ready only with a healthy machine behind it, and a quota halts VMs, as with Harvester's. `real`: Harvester's and KubeVirt's own programs work, and the simulator plays
    * only what is around them: hosts, import of images, storage, kube-vip and guests.
    */
   readonly harvester?: "quick" | "strict" | "real" | undefined;
@@ -69,6 +69,7 @@ export async function startHarvesterSimulator(
     leases: dhcpLeases(rangeStart, rangeEnd),
     scope: options.scope ?? (() => true),
     harvesterIsReal,
+    isStrict: options.harvester === "strict",
     signal: ending.signal,
     onError: (what, error) => {
       if (!ending.signal.aborted) options.onError?.(what, error);
@@ -84,11 +85,7 @@ export async function startHarvesterSimulator(
     controllers.push(
       startKeyPairController(world),
       pools,
-      startLoadBalancerController(world, {
-        pools: pools.pools,
-        exposed: vip.services,
-        strict: options.harvester === "strict",
-      }),
+      startLoadBalancerController(world, { pools: pools.pools, exposed: vip.services }),
     );
   }
   const stop = async (): Promise<void> => {

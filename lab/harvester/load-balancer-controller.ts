@@ -53,15 +53,14 @@ function serviceOf({ namespace, name, uid }: LoadBalancer["metadata"], loadBalan
 export interface LoadBalancerSurroundings {
   readonly pools: ObjectStore<Pool>;
   readonly exposed: ObjectStore<ExposedService>;
-  /** Whether an address reserved beforehand is lost for a moment, and a load balancer is ready only with a healthy machine behind it. */
-  readonly strict: boolean;
 }
 
 /** Plays Harvester's controller of LoadBalancers: each gets an address, and for VMs a Service that carries it. */
 export function startLoadBalancerController(
   world: SimulatedWorld,
-  { pools, exposed, strict }: LoadBalancerSurroundings,
+  { pools, exposed }: LoadBalancerSurroundings,
 ): Pick<KeyedWorker, "stop"> {
+  const { isStrict: strict } = world;
   const healthOf = backendHealth(world);
   /** When load balancers may try again to get the addresses they gave back, by uid. */
   const lostUntil = new Map<string, number>();

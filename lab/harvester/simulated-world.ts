@@ -48,6 +48,8 @@ export interface SimulatedWorld {
   readonly scope: Scope;
   /** Whether Harvester's and KubeVirt's own programs do their part: then hosts, storage, image import, kube-vip and guests are played, and no more. */
   readonly harvesterIsReal: boolean;
+  /** Whether played controllers also do what is slow or costs requests: they probe, lose a reserved address, and halt VMs at quotas. */
+  readonly isStrict: boolean;
   readonly signal: AbortSignal;
   /** Told of what went wrong, with the connection and object it was about; runs are repeated. */
   readonly onError: (what: string, error: unknown) => void;

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HARVESTER_FINALIZER } from "#lab/harvester/instance-lifecycle.ts";
+import { haltedForQuotaAt, quotaReason } from "#platform/harvester/quota-halt.ts";
 import type { KubeObject } from "#platform/kube/resource.ts";
 import {
   ipPools,
@@ -12,6 +13,7 @@ import {
 import {
   balancer,
   balancerState,
+  cpuQuota,
   emptyNamespace,
   image,
   keyPair,
@@ -33,6 +35,8 @@ beforeAll(async () => {
     emptyNamespace("guests"),
     network("guests", "own"),
     ...smallNamespace("small", "5Gi"),
+    emptyNamespace("slow"),
+    cpuQuota("slow", "1"),
   ];
   for (const { type, object } of surroundings) await sides.client.create(type, object);
 });
@@ -205,6 +209,18 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
       .toMatchObject({
         status: { fingerPrint: FINGERPRINT, conditions: [{ type: "validated", status: "True" }] },
       });
+  });
+
+  test("halts a machine for whose CPUs a quota has no room, and says so on it", async ({ skip }) => {
+    skip(side === undefined);
+    const { client } = sides;
+    const { metadata } = await client.create(virtualMachines, newVm("slow", "halted"));
+    await until(client, virtualMachines, metadata, (found) => quotaReason(found ?? {}) !== undefined);
+    const halted = await client.get(virtualMachines, metadata, { managedFields: true });
+    expect(quotaReason(halted!)).toMatch(
+      /pods "virt-launcher-halted-\w{5}" is forbidden: exceeded quota: team$/,
+    );
+    expect(haltedForQuotaAt(halted!)).toBeInstanceOf(Date);
   });
 
   test("counts a pool, and keeps it as long as an address is in use", async ({ skip }) => {

@@ -76,6 +76,11 @@ export function smallNamespace(name: string, storage: string): readonly [Wanted,
   ];
 }
 
+/** A quota of the CPUs that all of a namespace may have together. */
+export function cpuQuota(namespace: string, cpus: string): Wanted {
+  return wanted(resourceQuotas, { namespace, name: "team" }, { hard: { "limits.cpu": cpus } });
+}
+
 export function keyPair(name: string, publicKey: string): Wanted {
   return wanted(keyPairs, { namespace: "default", name }, { publicKey });
 }
