@@ -43,10 +43,10 @@ export interface LabOptions {
   readonly workload: boolean;
   readonly seed?: number;
   /**
-   * Whose programs look after Harvester's objects; the simulator's when absent. Real ones need root: without it the simulator stands in, refuses what they
-   * refuse, and `progress` says so.
+   * Whose programs look after Harvester's objects; when absent the simulator's, which admit everything. `strict`: the simulator refuses and delays what
+   * Harvester does. `real` needs root: without it the strict simulator stands in, and `progress` says so.
    */
-  readonly harvester?: "simulated" | "real";
+  readonly harvester?: "strict" | "real";
   /** Give Harvester's ServiceAccounts their tokens, and each namespace the authority to check the API server by: `capfn identity` needs them. */
   readonly accountTokens?: boolean;
   /** Stands between the simulators and their API servers, e.g. to note when they write what. */
@@ -88,8 +88,8 @@ export interface Lab extends AsyncDisposable {
 export async function startLab(host: ControlPlaneHost, options: LabOptions): Promise<Lab> {
   await using started = new AsyncDisposableStack();
   const { clock } = host;
-  const isStrict = options.harvester === "real";
-  const network = isStrict ? await ownNetwork(host) : undefined;
+  const isStrict = options.harvester !== undefined;
+  const network = options.harvester === "real" ? await ownNetwork(host) : undefined;
   if (network !== undefined) started.use(network);
   const etcd = started.use(await startEtcd(host));
   const users = [labUsers.capfn, labUsers.simulator, labUsers.core].map((name) => ({
@@ -106,15 +106,17 @@ export async function startLab(host: ControlPlaneHost, options: LabOptions): Pro
   const own = [...generateCrds().values(), ...generateAdmission().values(), rights].join("---\n");
   const plane = (name: string, more: Pick<ControlPlaneOptions, "controllers" | "endpoint" | "manifests">) =>
     startControlPlane(host, { name, etcd, users, ...more });
+  const { controllers = [], ...place } = isStrict ? await besideRealParts(network) : {};
+  const ofHarvester = [...controllers, ...(options.accountTokens === true ? ACCOUNT_CONTROLLERS : [])];
   const [management, harvester, workload] = await startTogether(started, [
     plane("management", {
       controllers: BASIC_CONTROLLERS,
       manifests: [...coreCrds, ...kubeObjectManifests(own)],
     }),
     plane("harvester", {
-      ...(options.accountTokens === true ? { controllers: ACCOUNT_CONTROLLERS } : {}),
-      ...(isStrict ? await besideRealParts(network) : {}),
-      manifests: isStrict ? usedTypes(crds, network !== undefined) : crds,
+      ...place,
+      ...(ofHarvester.length > 0 && { controllers: ofHarvester }),
+      manifests: isStrict && options.core !== "published" ? usedTypes(crds, network !== undefined) : crds,
     }),
     ...(options.workload ? [plane("workload", { manifests: [] })] : []),
   ]);

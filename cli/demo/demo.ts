@@ -1,4 +1,5 @@
 import { Acts } from "#cli/demo/acts.ts";
+import { startDemoLab, whatIsReal } from "#cli/demo/demo-lab.ts";
 import { keepDemo } from "#cli/demo/kept.ts";
 import { leftovers } from "#cli/demo/leftovers.ts";
 import { progressLines } from "#cli/demo/progress.ts";
@@ -8,10 +9,8 @@ import { startWitness } from "#cli/demo/witness.ts";
 import { viewLab } from "#cli/view/view-lab.ts";
 import { memoryLedger } from "#events/sources/memory-ledger.ts";
 import { prepareDemo } from "#lab/control-plane/demo-programs.ts";
-import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
-import { areRealPartsBuilt } from "#lab/harvester/real/parts.ts";
 import { FAST_TIMES, REALISTIC_TIMES, type SimulatorTimes } from "#lab/harvester/times.ts";
-import { labUsers, startLab, type Lab } from "#lab/lab.ts";
+import { labUsers, type Lab } from "#lab/lab.ts";
 import { startRunningOperator, type RunningOperator } from "#operator/operator.ts";
 import { createLog } from "#platform/observability/log.ts";
 import type { Terminal } from "#platform/terminal.ts";
@@ -54,7 +53,7 @@ export async function runDemo(options: DemoOptions, terminal: Terminal): Promise
     await keepDemo({ host, lines, times, timeoutMs, show }, terminal);
     return;
   }
-  await using lab = await startDemoLab(host, times);
+  await using lab = await startDemoLab(host, { times, core: true, workload: true });
   for (const line of whatIsReal(lab)) lines.detail(line);
   await prepare(lab, clock);
   const running = await startRunningOperator({
@@ -84,23 +83,4 @@ export async function runDemo(options: DemoOptions, terminal: Terminal): Promise
     await page?.close();
     await running.stop();
   }
-}
-
-/** With Harvester's own programs where they are built, and start: a firewall may stand between them and their API server. */
-async function startDemoLab(host: ControlPlaneHost, times: SimulatorTimes): Promise<Lab> {
-  const options = { times, core: true, workload: true };
-  try {
-    if (await areRealPartsBuilt(host)) return await startLab(host, { ...options, harvester: "real" });
-  } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    host.progress(`Harvester's own programs do not start, the simulator stands in: ${why}`);
-  }
-  return startLab(host, options);
-}
-
-function whatIsReal({ realParts }: Lab): readonly string[] {
-  return [
-    `Real: ${["etcd", "the API servers", "Cluster API core", "capfn", ...realParts].join(", ")}.`,
-    `Simulated: Harvester's ${realParts.length === 0 ? "controllers, " : ""}hosts and VMs, the kubelets.`,
-  ];
 }

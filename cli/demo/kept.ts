@@ -45,6 +45,7 @@ export async function keepDemo(demo: KeptDemo, terminal: Terminal): Promise<void
       core: "published",
       workload: false,
       accountTokens: true,
+      harvester: "strict",
     }),
   );
   const { management } = lab.client;

@@ -1,9 +1,15 @@
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import * as z from "zod";
+import { startDemoLab } from "#cli/demo/demo-lab.ts";
 import { openOwnNetwork } from "#lab/harvester/real/network.ts";
 import { areRealPartsBuilt } from "#lab/harvester/real/parts.ts";
+import { FAST_TIMES } from "#lab/harvester/times.ts";
 import { capfn, endCapfn } from "#test/support/command-line.ts";
 import { testHost } from "#test/support/control-planes.ts";
+import { machine, said } from "#test/support/harvester-requests.ts";
 
 const resultSchema = z.looseObject({
   machinesCreated: z.number(),
@@ -25,6 +31,23 @@ async function canRunRealParts(): Promise<boolean> {
   await network[Symbol.asyncDispose]();
   return areRealPartsBuilt(testHost());
 }
+
+it("when one of Harvester's programs does not start, says why, and goes on with a simulator that refuses what they do", async ({
+  skip,
+}) => {
+  skip(!(await canRunRealParts()), "Harvester's own programs cannot run here");
+  await using assets = await mkdtempDisposable(join(tmpdir(), "capfn-assets-"));
+  await writeFile(join(assets.path, "virt-api"), "#!/bin/sh\necho broken >&2\nexit 1\n", { mode: 0o755 });
+  const { clock, environment } = testHost();
+  const get = (name: string) => (name === "KUBEBUILDER_ASSETS" ? assets.path : environment.get(name));
+  const lines: string[] = [];
+  const host = { clock, environment: { get }, progress: (line: string) => void lines.push(line) };
+  await using lab = await startDemoLab(host, { times: FAST_TIMES, core: false, workload: false });
+  expect(lines.join("\n")).toMatch(/the simulator stands in: .*virt-api/);
+  expect(lab.realParts).toEqual([]);
+  const { type, object } = machine("default", "nowhere", { network: "default/gone" });
+  expect(await said(lab.client.harvester.create(type, object))).toMatch(/^500 .*"gone" not found/);
+});
 
 // Cluster API core, four API servers and a dozen acts: a minute on a quiet machine, several on a busy one.
 describe("capfn demo --json", { timeout: 400_000 }, () => {

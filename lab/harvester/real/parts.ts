@@ -39,10 +39,14 @@ export async function areRealPartsBuilt(host: ControlPlaneHost): Promise<boolean
 /** Starts Harvester's and KubeVirt's own controllers and webhooks; resolves when all answer. */
 export async function startRealParts(host: ControlPlaneHost, place: RealPartsPlace): Promise<RealParts> {
   await using started = new AsyncDisposableStack();
+  await Promise.all(PROGRAMS.map(({ binary }) => findBinary(host, binary)));
+  const begunAt = host.clock.monotonic();
   await installManifests(place.client, surroundings(), host.clock);
   const running = await Promise.allSettled(PROGRAMS.map((program) => startProgram(host, place, program)));
   for (const part of running) if (part.status === "fulfilled") started.defer(() => part.value.stop());
   for (const part of running) if (part.status === "rejected") throw part.reason;
+  const seconds = ((host.clock.monotonic() - begunAt) / 1_000).toFixed(1);
+  host.progress(`Harvester's and KubeVirt's own programs answer after ${seconds} s`);
   const parts = started.move();
   return {
     titles: PROGRAMS.map(({ title }) => title),
