@@ -28,6 +28,7 @@ import { openSides, type Side, type Sides } from "#test/support/harvester-sides.
 import { newVm, until } from "#test/support/simulated-harvester.ts";
 
 const namespace = "default";
+const NOT_HERE = "Harvester's own programs cannot run here";
 let sides: Sides;
 beforeAll(async () => {
   sides = await openSides();
@@ -176,13 +177,13 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
   });
 
   test("answers requests", async ({ skip }) => {
-    skip(side === undefined, "Harvester's own programs cannot run here");
+    skip(side === undefined, NOT_HERE);
     for (const { ask, create, answer } of requests)
       expect(await said(sides.client.create(create.type, create.object)), ask).toMatch(answer);
   });
 
   test("makes a machine's disk, and removes it with the machine; reads a key", async ({ skip }) => {
-    skip(side === undefined);
+    skip(side === undefined, NOT_HERE);
     const { client } = sides;
     const disk = { namespace, name: "stored-disk-0-abc1d" };
     const annotations = { "harvesterhci.io/removedPersistentVolumeClaims": disk.name };
@@ -212,7 +213,7 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
   });
 
   test("halts a machine for whose CPUs a quota has no room, and says so on it", async ({ skip }) => {
-    skip(side === undefined);
+    skip(side === undefined, NOT_HERE);
     const { client } = sides;
     const { metadata } = await client.create(virtualMachines, newVm("slow", "halted"));
     await until(client, virtualMachines, metadata, (found) => quotaReason(found ?? {}) !== undefined);
@@ -224,7 +225,7 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
   });
 
   test("counts a pool, and keeps it as long as an address is in use", async ({ skip }) => {
-    skip(side === undefined);
+    skip(side === undefined, NOT_HERE);
     const { client } = sides;
     const { object } = pool("counted", "10.73.0.10", "10.73.0.19");
     const { metadata } = await client.create(ipPools, object);
@@ -244,7 +245,7 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
   });
 
   test("gives a load balancer an address of its pool, and takes it back", async ({ skip }) => {
-    skip(side === undefined);
+    skip(side === undefined, NOT_HERE);
     const { client } = sides;
     await client.create(ipPools, pool("lent", "10.74.0.10", "10.74.0.11").object);
     await until(client, ipPools, { name: "lent" }, (found) => poolState(found).available === 2);
@@ -277,7 +278,7 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
     { ask: "reserved beforehand is given up", given: false, held: /^held, lost/ },
     { ask: "reserved, and named in the status, is never lost", given: true, held: /^held$/ },
   ])("an address $ask", async ({ given, held }, { skip }) => {
-    skip(side === undefined);
+    skip(side === undefined, NOT_HERE);
     const { client } = sides;
     const [third, name] = given ? [76, "given"] : [75, "reserved"];
     const ip = `10.${third}.0.10`;
@@ -306,7 +307,7 @@ describe.each(["simulated", "real"] as const)("Harvester, %s", (which) => {
   });
 
   test("a load balancer is ready when a machine behind it accepts connections", async ({ skip }) => {
-    skip(side === undefined);
+    skip(side === undefined, NOT_HERE);
     const { client } = sides;
     const name = { namespace, name: "probed" };
     const healthCheck = {
