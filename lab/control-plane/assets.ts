@@ -3,9 +3,10 @@ import { constants } from "node:fs";
 import { access, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { cacheDirectory, cached, exists } from "#lab/control-plane/asset-cache.ts";
-import { condaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
+import { condaProgram } from "#lab/control-plane/conda-kubernetes.ts";
+import { debianEtcd } from "#lab/control-plane/debian-etcd.ts";
 import { reasonOf } from "#lab/control-plane/download.ts";
-import { envtestBinaries, goArchitecture } from "#lab/control-plane/envtest-download.ts";
+import { envtestBinaries, goArchitecture, isEnvtestCached } from "#lab/control-plane/envtest-download.ts";
 import { buildGoProgram, type GoProgram, moduleFolder } from "#lab/control-plane/go-build.ts";
 import { GO_VERSION } from "#lab/control-plane/go-toolchain.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
@@ -25,10 +26,7 @@ export type BinaryName =
   | "harvester-load-balancer"
   | "harvester-machines";
 
-interface BinarySource extends Omit<GoProgram, "name" | "architecture"> {
-  /** Whether controller-tools publishes it for tests. */
-  readonly envtest: boolean;
-}
+type BinarySource = Omit<GoProgram, "name" | "architecture">;
 
 /** What Kubernetes programs say they are; they are built without the release scripts that would set it. */
 const KUBERNETES_VERSION = {
@@ -40,122 +38,120 @@ const KUBERNETES_VERSION = {
 const CLUSTER_API_VERSION = { "sigs.k8s.io/cluster-api/version.gitVersion": "v1.14.2" };
 
 const SOURCES: Readonly<Record<BinaryName, BinarySource>> = {
-  etcd: { module: "etcd", package: "./cmd/etcd", envtest: true, duration: "about a minute" },
+  etcd: { module: "etcd", package: "./cmd/etcd", duration: "about a minute" },
   "kube-apiserver": {
     module: "control-plane",
     package: "./cmd/kube-apiserver",
-    envtest: true,
     duration: "about 3 minutes",
     linkVariables: KUBERNETES_VERSION,
   },
   "kube-controller-manager": {
     module: "control-plane",
     package: "./cmd/kube-controller-manager",
-    envtest: false,
     duration: "about 2 minutes",
     linkVariables: KUBERNETES_VERSION,
   },
   "cluster-api-core": {
     module: "capi",
     package: "sigs.k8s.io/cluster-api/core",
-    envtest: false,
     duration: "about 3 minutes",
     linkVariables: CLUSTER_API_VERSION,
   },
   "kubeadm-bootstrap": {
     module: "capi",
     package: "sigs.k8s.io/cluster-api/bootstrap/kubeadm",
-    envtest: false,
     duration: "about 3 minutes",
     linkVariables: CLUSTER_API_VERSION,
   },
   "kubeadm-control-plane": {
     module: "capi",
     package: "sigs.k8s.io/cluster-api/controlplane/kubeadm",
-    envtest: false,
     duration: "about 3 minutes",
     linkVariables: CLUSTER_API_VERSION,
   },
   "docker-infrastructure": {
     module: "capi-docker",
     package: "sigs.k8s.io/cluster-api/test/infrastructure/docker",
-    envtest: false,
     duration: "about 3 minutes",
     linkVariables: CLUSTER_API_VERSION,
   },
   clusterctl: {
     module: "capi",
     package: "sigs.k8s.io/cluster-api/cmd/clusterctl",
-    envtest: false,
     duration: "about 3 minutes",
     linkVariables: CLUSTER_API_VERSION,
   },
   "virt-api": {
     module: "harvester-machines",
     package: "kubevirt.io/kubevirt/cmd/virt-api",
-    envtest: false,
     duration: "about a minute",
   },
   "virt-controller": {
     module: "harvester-machines",
     package: "kubevirt.io/kubevirt/cmd/virt-controller",
-    envtest: false,
     duration: "about a minute",
   },
   "harvester-load-balancer": {
     module: "harvester-load-balancer",
     package: ".",
-    envtest: false,
     duration: "about 5 minutes",
   },
   "harvester-machines": {
     module: "harvester-machines",
     package: ".",
-    envtest: false,
     duration: "about 7 minutes",
   },
 };
 
 /**
- * Path of a program, from the first place that has it: the directory `KUBEBUILDER_ASSETS`, the cache, conda-forge, the envtest download, a
- * build from the Go modules in `modules/` (with a Go that is fetched when none is installed). Throws one sentence that says what
- * was tried and what to do.
+ * Path of a program, from the first source that has it: the directory `KUBEBUILDER_ASSETS`, the cache, a download, a build from the
+ * Go modules in `modules/`. Throws one sentence that says what was tried and what to do.
  */
 export async function findBinary(host: ControlPlaneHost, name: BinaryName): Promise<string> {
-  const source = SOURCES[name];
-  const tried: string[] = [];
+  const assets = host.environment.get("KUBEBUILDER_ASSETS") ?? "";
+  if (assets !== "" && (await isExecutable(join(assets, name)))) return join(assets, name);
 
-  const assets = host.environment.get("KUBEBUILDER_ASSETS");
-  if (assets !== undefined && assets !== "") {
-    const path = join(assets, name);
-    if (await isExecutable(path)) return path;
-    tried.push(`KUBEBUILDER_ASSETS (${assets}) does not hold it`);
-  } else tried.push("KUBEBUILDER_ASSETS is not set");
-
-  // The API server decides for both: a controller manager must not be the newer one.
-  if (source.module === "control-plane" && !(await isBuilt(host, "kube-apiserver"))) {
-    const kubernetes = await condaKubernetes(host);
-    if ("programs" in kubernetes) return join(kubernetes.programs, name);
-    tried.push(kubernetes.missing);
-  }
-  if (await isBuilt(host, name)) return builtBinary(host, name);
-
-  if (source.envtest) {
+  const failures: string[] = [];
+  for (const [source, fetch] of await downloadsOf(host, name)) {
     try {
-      return join(await envtestBinaries(host), name);
+      return await fetch();
     } catch (error) {
-      tried.push(`the envtest download failed (${messageOf(error)})`);
+      failures.push(`${source}: ${messageOf(error)}`);
     }
   }
+  if (failures.length > 0 && !(await isBuilt(host, name)))
+    host.progress(`${name} cannot be downloaded, so it is compiled (${failures.join("; ")})`);
   try {
     return await builtBinary(host, name);
   } catch (error) {
-    tried.push(messageOf(error));
+    const local = `KUBEBUILDER_ASSETS ${assets === "" ? "is not set" : `(${assets}) does not hold it`}`;
+    throw new Error(
+      `${name} cannot be had: ${[local, ...failures, messageOf(error)].join("; ")}. Set KUBEBUILDER_ASSETS to a directory that ` +
+        `holds ${name}, or install Go ${GO_VERSION} or newer and let it reach a module proxy (GOPROXY)`,
+      { cause: error },
+    );
   }
-  throw new Error(
-    `${name} cannot be had: ${tried.join("; ")}. Set KUBEBUILDER_ASSETS to a directory that holds ${name}, or install Go ` +
-      `${GO_VERSION} or newer and let it reach a module proxy (GOPROXY)`,
-  );
+}
+
+type Download = readonly [source: string, fetch: () => Promise<string>];
+
+/** The downloads to try, in order. There are none for a program that is built already. */
+async function downloadsOf(host: ControlPlaneHost, name: BinaryName): Promise<readonly Download[]> {
+  const conda: Download = ["conda-forge", () => condaProgram(host, name)];
+  const envtest: Download = ["envtest", async () => join(await envtestBinaries(host), name)];
+  const debian: Download = ["Debian", () => debianEtcd(host)];
+  switch (name) {
+    case "etcd":
+      if (await isBuilt(host, name)) return [];
+      return (await isEnvtestCached(host)) ? [envtest] : [debian, envtest];
+    case "kube-apiserver":
+      return (await isBuilt(host, name)) ? [] : [conda, envtest];
+    case "kube-controller-manager":
+      // It follows the API server: a controller manager must not be the newer one.
+      return (await isBuilt(host, "kube-apiserver")) ? [] : [conda];
+    default:
+      return [];
+  }
 }
 
 /** Path of the program as it is built from its Go module, now if it is not in the cache; for this machine unless another architecture is given. */

@@ -1,67 +1,68 @@
-import { execFile } from "node:child_process";
-import { readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { cached, cacheDirectory } from "#lab/control-plane/asset-cache.ts";
+import { condaPackage } from "#lab/control-plane/conda-package.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 
-const run = promisify(execFile);
-
-/** What conda-forge has: the release that the lab runs, and the one that an upgrade starts from. */
+/** The release that the lab runs, and the one that an upgrade starts from. */
 export const condaVersions = { current: "1.34.3", older: "1.34.0" } as const;
 
-/** After a failure nobody asks again for so long: each API server that starts would wait for the same one. */
-const PAUSE_MS = 3_600_000;
+type Version = (typeof condaVersions)[keyof typeof condaVersions];
 
-/** A Kubernetes that somebody else has compiled. */
+/** conda-forge splits Kubernetes into the packages `kubernetes-<part>`. */
+const PARTS = ["server", "node", "client"] as const;
+type Part = (typeof PARTS)[number];
+
+const PROGRAMS: Readonly<Record<Part, readonly string[]>> = {
+  server: ["kube-apiserver", "kube-controller-manager", "kube-scheduler"],
+  node: ["kubeadm", "kubelet", "kube-proxy"],
+  client: ["kubectl"],
+};
+
+const BUILD = "h6950dcc_0";
+
+const SHA256: Readonly<Record<Version, Readonly<Record<Part, string>>>> = {
+  "1.34.3": {
+    server: "631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907",
+    node: "d1f62e267993e810823d9feecd9937b0295115d285a703e345630a9df4131c16",
+    client: "1d64241b9bc5bd6513094543b98e19ce80918b9df392cee6e001aebaafadcc8e",
+  },
+  "1.34.0": {
+    server: "4c17b091d4a19ee33caf4bb0a693f200acdef2509956cbdf400f7fce4b35852a",
+    node: "464c7f3aa374e023cdb066b32e1715141a8c41c71a9c4c21e3a3e31199cda5cf",
+    client: "a6ea465425d8789a5210839c2ebfc1c8fbd6af5b99c786881229ca8b8d2e579e",
+  },
+};
+
+/** Precompiled programs of one Kubernetes release. */
 export interface CondaKubernetes {
   /** With its `v`. */
   readonly version: string;
-  /** Folder with its programs: kubeadm, kubelet, kubectl, kube-apiserver, ... */
-  readonly programs: string;
+  /** Paths by program name. */
+  readonly programs: ReadonlyMap<string, string>;
 }
 
-/** Kubernetes from conda-forge, fetched once by `micromamba`, or one sentence why it cannot be had. */
+/** Kubernetes from conda-forge, fetched once; or one sentence that says why it is unavailable. */
 export async function condaKubernetes(
   host: ControlPlaneHost,
-  version: string = condaVersions.current,
+  version: Version = condaVersions.current,
+  parts: readonly Part[] = PARTS,
 ): Promise<CondaKubernetes | { readonly missing: string }> {
-  try {
-    const place = join("conda", `kubernetes-${version}`);
-    const root = await cached(host, place, (target) => install(host, version, target));
-    return { version: `v${version}`, programs: join(root, "bin") };
-  } catch (error) {
-    return { missing: lastLineOf(error) };
+  const paths = new Map<string, string>();
+  for (const part of parts) {
+    const programs = PROGRAMS[part];
+    const pins = { "linux-amd64": { build: BUILD, sha256: SHA256[version][part] } };
+    const found = await condaPackage(host, { name: `kubernetes-${part}`, version, programs, pins });
+    if ("missing" in found) return found;
+    for (const name of programs) paths.set(name, join(found.directory, name));
   }
+  return { version: `v${version}`, programs: paths };
 }
 
-async function install(host: ControlPlaneHost, version: string, target: string): Promise<void> {
-  const sentence = (why: string): string => `Kubernetes ${version} cannot be had from conda-forge (${why})`;
-  await micromamba(host, ["--version"]).catch(() => {
-    throw new Error(sentence("micromamba is not installed"));
-  });
-  const failure = join(cacheDirectory(host.environment), "conda", `kubernetes-${version}.failed`);
-  const failedAt = (await stat(failure).catch(() => undefined))?.mtimeMs ?? -Infinity;
-  if (host.clock.now() - failedAt < PAUSE_MS) throw new Error(await readFile(failure, "utf8"));
-  host.progress(`fetching Kubernetes ${version} from conda-forge, 125 MB, once`);
-  const channel = ["--override-channels", "-c", "conda-forge"];
-  const packages = ["client", "node", "server"].map((part) => `kubernetes-${part}=${version}`);
-  try {
-    await micromamba(host, ["create", "-y", "-p", target, ...channel, ...packages]);
-  } catch (error) {
-    const told = `${sentence(lastLineOf(error))}; it is tried again in an hour, or when ${failure} is deleted`;
-    await writeFile(failure, told);
-    host.progress(told);
-    throw new Error(told, { cause: error });
-  }
-}
-
-/** With this process's variables, which name proxies and mirrors. */
-async function micromamba(host: ControlPlaneHost, args: readonly string[]): Promise<void> {
-  const path = `PATH=${host.environment.get("PATH") ?? ""}`;
-  await run("/usr/bin/env", [path, "micromamba", ...args], { timeout: 900_000 });
-}
-
-function lastLineOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).trim().split("\n").at(-1)?.trim() ?? "";
+/** Path of one program of the current release. Fetches only its package, and throws if that is unavailable. */
+export async function condaProgram(host: ControlPlaneHost, name: string): Promise<string> {
+  const parts = PARTS.filter((part) => PROGRAMS[part].includes(name));
+  const found = await condaKubernetes(host, condaVersions.current, parts);
+  if ("missing" in found) throw new Error(found.missing);
+  const path = found.programs.get(name);
+  if (path === undefined) throw new Error(`${name} is not a program of Kubernetes`);
+  return path;
 }

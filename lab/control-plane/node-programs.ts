@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { copyFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { cached } from "#lab/control-plane/asset-cache.ts";
-import { findBinary } from "#lab/control-plane/assets.ts";
-import { type CondaKubernetes, condaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
+import { builtBinary } from "#lab/control-plane/assets.ts";
+import { type CondaKubernetes, condaProgram } from "#lab/control-plane/conda-kubernetes.ts";
 import { buildGoProgram, moduleFolder } from "#lab/control-plane/go-build.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
 
@@ -73,8 +73,7 @@ export async function nodeProgram(host: ControlPlaneHost, name: NodeProgram): Pr
 
 /** Path of a kubectl: that of conda-forge, else one that is built. */
 export async function kubectlProgram(host: ControlPlaneHost): Promise<string> {
-  const kubernetes = await condaKubernetes(host);
-  return "programs" in kubernetes ? join(kubernetes.programs, "kubectl") : nodeProgram(host, "kubectl");
+  return condaProgram(host, "kubectl").catch(() => nodeProgram(host, "kubectl"));
 }
 
 /** Path of a program, static, built once from the Go module that pins it. */
@@ -104,9 +103,7 @@ export async function copyNodePrograms(
   folder: string,
   given?: CondaKubernetes,
 ): Promise<void> {
-  for (const name of names) {
-    const isGiven = given !== undefined && sources[name].module === "kubernetes";
-    await copyFile(isGiven ? join(given.programs, name) : await nodeProgram(host, name), join(folder, name));
-  }
-  await copyFile(await findBinary(host, "etcd"), join(folder, "etcd"));
+  for (const name of names)
+    await copyFile(given?.programs.get(name) ?? (await nodeProgram(host, name)), join(folder, name));
+  await copyFile(await builtBinary(host, "etcd"), join(folder, "etcd"));
 }

@@ -1,13 +1,16 @@
 import { createHash } from "node:crypto";
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { gzipSync, zstdCompressSync } from "node:zlib";
+import { zipSync } from "fflate";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { cached, cacheDirectory } from "#lab/control-plane/asset-cache.ts";
 import { builtBinary, findBinary } from "#lab/control-plane/assets.ts";
 import { condaKubernetes } from "#lab/control-plane/conda-kubernetes.ts";
+import { condaPackage } from "#lab/control-plane/conda-package.ts";
 import { goArchitecture } from "#lab/control-plane/envtest-download.ts";
 import { modulePath } from "#lab/control-plane/go-build.ts";
 import { GO_VERSION } from "#lab/control-plane/go-toolchain.ts";
@@ -31,6 +34,8 @@ beforeEach(async () => {
     PATH: "",
     GOPROXY: "off",
     CAPFN_ENVTEST_INDEX: "http://127.0.0.1:1/index.yaml",
+    CAPFN_CONDA_MIRROR: "http://127.0.0.1:1",
+    CAPFN_DEBIAN_MIRROR: "http://127.0.0.1:1",
   };
   host = {
     environment: { get: (name) => variables[name] },
@@ -85,19 +90,23 @@ async function envtestServer(options: { wrongHash?: boolean } = {}): Promise<voi
     ]),
   );
   const hash = createHash("sha512").update(archive).digest("hex");
-  const server = createServer((request, response) => {
-    if (request.url === "/archive") return response.end(archive);
+  const origin = await serve((path) => {
+    if (path.includes("v1.35.11")) return archive;
     const entry = (release: string): string =>
       `  ${release}:\n    envtest-${release}-${goArchitecture()}.tar.gz:\n      hash: ${
         options.wrongHash === true ? "0".repeat(128) : hash
-      }\n      selfLink: http://${request.headers.host}/${release === "v1.35.11" ? "archive" : "older"}\n`;
-    return response.end(`releases:\n${entry("v1.35.9")}${entry("v1.35.11")}${entry("v1.36.0")}`);
+      }\n      selfLink: ${origin}/envtest-${release}-archive\n`;
+    return `releases:\n${entry("v1.35.9")}${entry("v1.35.11")}${entry("v1.36.0")}`;
   });
+  variables["CAPFN_ENVTEST_INDEX"] = `${origin}/index.yaml`;
+}
+
+/** Starts an HTTP server and resolves to its origin. */
+async function serve(respond: (path: string) => string | Uint8Array): Promise<string> {
+  const server = createServer((request, response) => response.end(respond(request.url ?? "")));
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = server.address();
-  if (address === null || typeof address === "string") throw new Error("no port");
-  variables["CAPFN_ENVTEST_INDEX"] = `http://127.0.0.1:${address.port}/index.yaml`;
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 function tarEntry(name: string, content: string): Buffer {
@@ -149,28 +158,44 @@ describe("findBinary", () => {
     expect(await leftFiles()).toEqual([]);
   });
 
+  test("does not unpack a Debian package whose digest differs from the pinned one", async () => {
+    await program(join(root, "bin", "dpkg-deb"), `[ "$1" = --version ] || echo unpacked > ${root}/unpacked`);
+    variables["PATH"] = join(root, "bin");
+    variables["CAPFN_DEBIAN_MIRROR"] = await serve(() => "another package");
+    await expect(findBinary(host, "etcd")).rejects.toThrow(/Debian: .*\.deb: its SHA-256 differs/);
+    expect(await readdir(root)).not.toContain("unpacked");
+    expect(await leftFiles()).toEqual([]);
+  });
+
   test("builds from the pinned Go module when there is no download, once, and keeps the result", async () => {
     await fakeGo(GO_VERSION);
     const path = await findBinary(host, "etcd");
     expect(await readFile(path, "utf8")).toBe("built by a fake\n");
     expect(await findBinary(host, "etcd")).toBe(path);
     expect(await readFile(join(root, "builds"), "utf8")).toBe(`run\n${modulePath("etcd")}\n`);
-    expect(lines).toEqual(["building etcd from Go modules, about a minute, once"]);
+    expect(lines.slice(-2)).toEqual([
+      expect.stringMatching(/^etcd cannot be downloaded, so it is compiled \(Debian: .*; envtest: /),
+      "building etcd from Go modules, about a minute, once",
+    ]);
   });
 
   test("two callers at once build once, and nobody is told that one waits for the other", async () => {
     await fakeGo(GO_VERSION);
     const [first, second] = await Promise.all([findBinary(host, "etcd"), findBinary(host, "etcd")]);
     expect(first).toBe(second);
-    expect(lines).toEqual(["building etcd from Go modules, about a minute, once"]);
+    expect(lines.filter((line) => /^(building|waiting)/.test(line))).toEqual([
+      "building etcd from Go modules, about a minute, once",
+    ]);
     expect((await readFile(join(root, "builds"), "utf8")).match(/run/g)).toHaveLength(1);
   });
 
-  test("takes Kubernetes from conda-forge where there is micromamba, once for all its programs", async () => {
+  test("falls back to micromamba when the download from conda-forge fails, once for both servers", async () => {
     await fakeMicromamba(INSTALLS);
     for (const name of ["kube-apiserver", "kube-controller-manager"] as const)
       expect(await readFile(await findBinary(host, name), "utf8")).toBe(`${name} of conda\n`);
-    expect(lines).toEqual([expect.stringMatching(/^fetching Kubernetes [\d.]+ from conda-forge/)]);
+    expect(lines.filter((line) => line.includes("micromamba"))).toEqual([
+      expect.stringMatching(/^installing kubernetes-server [\d.]+ with/),
+    ]);
   });
 
   test("keeps to a Kubernetes that is built already, as a release's archive brings it", async () => {
@@ -182,7 +207,7 @@ describe("findBinary", () => {
   test("builds Kubernetes when conda-forge fails, says why, and keeps nothing half fetched", async () => {
     await fakeMicromamba(`${INSTALLS}; echo "critical libmamba Download error" >&2; exit 1`);
     expect(await readFile(await findBinary(host, "kube-apiserver"), "utf8")).toBe("built by a fake\n");
-    expect(lines.join()).toContain("conda-forge (critical libmamba Download error)");
+    expect(lines.join()).toMatch(/conda-forge \(.*; critical libmamba Download error\)/);
     expect(await readdir(join(cacheDirectory(host.environment), "conda"))).toEqual([
       expect.stringMatching(/\.failed$/),
     ]);
@@ -208,7 +233,7 @@ describe("findBinary", () => {
   test("says in one sentence what is missing and what to do", async () => {
     await expect(findBinary(host, "kube-apiserver")).rejects.toThrow(
       new RegExp(
-        "^kube-apiserver cannot be had: KUBEBUILDER_ASSETS is not set; .*micromamba is not installed.*; the envtest download failed .*; " +
+        "^kube-apiserver cannot be had: KUBEBUILDER_ASSETS is not set; conda-forge: .*micromamba is not installed.*; envtest: .*; " +
           `Go is not installed and Go ${GO_VERSION} cannot be fetched .*GOPROXY.*. ` +
           "Set KUBEBUILDER_ASSETS to a directory that holds kube-apiserver, or install Go .*$",
       ),
@@ -243,6 +268,39 @@ describe("findBinary", () => {
       const goMod = await readFile(join(modulePath(module), "go.mod"), "utf8");
       expect(/^go (\S+)$/m.exec(goMod)?.[1], module).toBe(GO_VERSION);
     }
+  });
+});
+
+describe("condaPackage", () => {
+  const files = Buffer.concat([
+    tarEntry("bin/tool", "the tool"),
+    tarEntry("bin/other", "x"),
+    Buffer.alloc(1024),
+  ]);
+  const zip = zipSync({ "pkg-tool-1.0-h0.tar.zst": zstdCompressSync(files) });
+  const sha256 = createHash("sha256").update(zip).digest("hex");
+  const pinned = (digest: string) => ({ [goArchitecture()]: { build: "h0", sha256: digest } });
+  const tool = { name: "tool", version: "1.0", programs: ["tool"], pins: pinned(sha256) };
+
+  beforeEach(async () => {
+    variables["CAPFN_CONDA_MIRROR"] = await serve((path) => (path.endsWith("/tool-1.0-h0.conda") ? zip : ""));
+  });
+
+  test("unpacks the named programs of a pinned package without micromamba", async () => {
+    const { directory } = (await condaPackage(host, tool)) as { directory: string };
+    expect(await readdir(directory)).toEqual(["tool"]);
+    expect(await readFile(join(directory, "tool"), "utf8")).toBe("the tool");
+    expect((await stat(join(directory, "tool"))).mode & 0o111).not.toBe(0);
+  });
+
+  test.each([
+    ["has another digest", { pins: pinned("0".repeat(64)) }, /SHA-256 differs from the pinned digest/],
+    ["lacks a program", { programs: ["tool", "absent"] }, /lacks bin\/absent/],
+  ])("rejects a package that %s, and keeps nothing of it", async (_, change, reason) => {
+    expect(await condaPackage(host, { ...tool, ...change })).toEqual({
+      missing: expect.stringMatching(reason),
+    });
+    expect(await leftFiles()).toEqual(["tool-1.0.failed"]);
   });
 });
 
