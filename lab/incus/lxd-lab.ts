@@ -41,7 +41,7 @@ export interface LxdLab extends AsyncDisposable {
 
 /**
  * Seen by the daemon alone: the packages as if they were installed, and a /sys of its network with the cgroups of this machine. Where the kernel has no
- * modules to load, instances that name some start all the same.
+ * modules to load, instances that name some start all the same. The check names the running kernel, because kind leaves an empty /lib/modules behind.
  */
 const DAEMON = `set -e
 mount -t overlay overlay -o "lowerdir=$1/usr:/usr" /usr
@@ -50,7 +50,7 @@ if [ -e "$1/${CGROUP2_ONLY}" ] && [ -d $cgroups/unified ]; then cgroups=$cgroups
 mkdir "$2/sys"; mount -t sysfs sysfs "$2/sys"; mount --rbind $cgroups "$2/sys/fs/cgroup"; mount --rbind "$2/sys" /sys
 ip link set lo up
 until ip link set uplink up 2> /dev/null; do sleep 0.05; done
-if [ ! -d /lib/modules ]; then mkdir "$2/bin"; ln -s /bin/true "$2/bin/modprobe"; PATH=$2/bin:$PATH; fi
+if [ ! -d "/lib/modules/$(uname -r)" ]; then mkdir "$2/bin"; ln -s /bin/true "$2/bin/modprobe"; PATH=$2/bin:$PATH; fi
 ulimit -n 1048576 2> /dev/null || true
 export LXD_DIR="$2" INCUS_DIR="$2"
 while :; do "$3" --group root & echo $! > "$2/daemon"; wait $! || true; done`;
