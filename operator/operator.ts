@@ -54,7 +54,7 @@ export interface RunningOperatorOptions {
   /** Keeps what one step leaves behind from ending the process; see the runner. */
   readonly contain?: Contain | undefined;
   /** Takes what happens for observers; nowhere when left out. */
-  readonly broadcast?: Broadcast | undefined;
+  readonly broadcast?: Pick<Broadcast, "observe"> | undefined;
   /** Gives up a start that is still under way, e.g. because the management cluster does not answer: it then rejects at once. */
   readonly signal?: AbortSignal | undefined;
 }

@@ -6,6 +6,7 @@ interface DemoFlags {
   readonly on: Hypervisor;
   readonly json?: boolean;
   readonly keep?: boolean;
+  readonly realCore?: boolean;
   readonly realistic?: boolean;
   readonly programs?: string;
   readonly view?: boolean;
@@ -15,14 +16,13 @@ interface DemoFlags {
 export function addDemoCommand(program: Command, terminal: Terminal): void {
   program
     .command("demo")
-    .summary(
-      "run everything on this machine: real API servers, a simulated Harvester, machines that come and go",
-    )
+    .summary("see capfn at work on this machine, with real API servers and a simulated Harvester")
     .description(
-      "Starts etcd, kube-apiservers for management, Harvester and workload cluster, the real Cluster API core, a simulated Harvester and capfn;\n" +
-        "makes a Cluster with three workers, scales 3 -> 5 -> 1 -> deleted, shows what happens and what it costs, and checks that nothing is left.\n" +
-        "The first run builds the programs it starts, which can take a quarter of an hour, and keeps them. With --programs it fetches them instead.\n" +
-        "Where `npm test` has built Harvester's own controllers and webhooks, root gets those in place of simulated ones, unless --keep is given.\n" +
+      "Starts etcd, kube-apiservers for the management cluster, Harvester and a workload cluster, a simulated Harvester and capfn.\n" +
+        "Then it creates a machine, reclaims a leaked address, handles an alert, removes an etcd member, reissues a certificate, injects an event\n" +
+        "and deletes everything. It prints one line for each step of a function, and checks that nothing is left.\n" +
+        "The first run downloads etcd and Kubernetes. The lab does the part of Cluster API's core until the real one is built.\n" +
+        "Where `npm run test:integration` has built Harvester's own controllers and webhooks, root gets those in place of simulated ones, unless --keep is given.\n" +
         "With --on incus nothing is simulated: kubeadm makes a real cluster in containers of a real LXD, which is scaled, loses a node and gets another.\n" +
         "That needs root on Debian 12; elsewhere the demo with the simulated Harvester runs. Its first run takes half an hour, later ones some minutes.",
     )
@@ -34,11 +34,15 @@ export function addDemoCommand(program: Command, terminal: Terminal): void {
     .option("--json", "print one JSON object as the last line, for scripts")
     .option(
       "--keep",
-      "stop after the first three workers and stay up, for trying the commands of the documentation; Ctrl-C ends everything",
+      "create a cluster with three workers and stay up, for trying the commands of the documentation; implies --real-core; Ctrl-C ends everything",
+    )
+    .option(
+      "--real-core",
+      "run the real core of Cluster API; the first time it is compiled, which takes some minutes",
     )
     .option(
       "--realistic",
-      "VMs that take as long as in a small production cluster (about four minutes in all)",
+      "VMs that take as long as in a small production cluster (about eight minutes in all)",
     )
     .option(
       "--programs <url or file>",

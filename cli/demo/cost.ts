@@ -52,7 +52,8 @@ export async function costOf(lab: Lab, spans: readonly Span[]): Promise<Cost> {
       (request) => isWrite(request) && !isEvent(request) && !OF_CLUSTER.has(request.resource ?? ""),
     ),
     kubernetesEvents: await count(lab.management.auditLogPath, isEvent),
-    workloadRequests: await count(lab.workload?.auditLogPath, () => true),
+    // The first machine starts the watch of Nodes, which begins with a list.
+    workloadRequests: await count(lab.workload?.auditLogPath, ({ verb }) => verb !== "list"),
     poolWrites: await count(
       lab.harvester.auditLogPath,
       (request) => request.resource === "ippools" && isWrite(request),

@@ -6,9 +6,11 @@ import { type Lab, type LabOptions, startLab } from "#lab/lab.ts";
 export async function startDemoLab(
   host: ControlPlaneHost,
   options: Omit<LabOptions, "harvester">,
+  prefersReal = true,
 ): Promise<Lab> {
   try {
-    if (await areRealPartsBuilt(host)) return await startLab(host, { ...options, harvester: "real" });
+    if (prefersReal && (await areRealPartsBuilt(host)))
+      return await startLab(host, { ...options, harvester: "real" });
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     host.progress(`Harvester's own programs do not start, the simulator stands in: ${why}`);
@@ -17,9 +19,10 @@ export async function startDemoLab(
 }
 
 /** For people: which parts are real, and which are not. */
-export function whatIsReal({ realParts }: Lab): readonly string[] {
+export function whatIsReal({ realParts }: Lab, hasRealCore: boolean): readonly string[] {
+  const core = hasRealCore ? ["Cluster API core"] : [];
   return [
-    `Real: ${["etcd", "the API servers", "Cluster API core", "capfn", ...realParts].join(", ")}.`,
+    `Real: ${["etcd", "the API servers", ...core, "capfn", ...realParts].join(", ")}.`,
     `Simulated: Harvester's ${realParts.length === 0 ? "controllers, " : ""}hosts and VMs, the kubelets.`,
   ];
 }

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { Acts } from "#cli/demo/acts.ts";
 import type { ProgressLines } from "#cli/demo/progress.ts";
-import { CLUSTER, prepare } from "#cli/demo/stage.ts";
-import { startWitness } from "#cli/demo/witness.ts";
+import { addControlPlane, addVersion, applyExample, CLUSTER, NAMESPACE, prepare } from "#cli/demo/stage.ts";
+import { until } from "#cli/demo/until.ts";
+import { startWitness, up } from "#cli/demo/witness.ts";
 import { configMapLedger } from "#events/sources/config-map-ledger.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import type { ControlPlaneHost } from "#lab/control-plane/host.ts";
@@ -13,7 +13,7 @@ import { startRke2Providers } from "#lab/rke2/providers.ts";
 import { startServers } from "#operator/http/servers.ts";
 import { startRunningOperator, type RunningOperator } from "#operator/operator.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
-import { namespaces } from "#platform/kube/resources.ts";
+import { clusters, namespaces } from "#platform/kube/resources.ts";
 import { createLog } from "#platform/observability/log.ts";
 import { projectFiles } from "#platform/project-files.ts";
 import type { Terminal } from "#platform/terminal.ts";
@@ -64,8 +64,16 @@ export async function keepDemo(demo: KeptDemo, terminal: Terminal): Promise<void
   const nodes = stack.adopt(createKubeClient(workload.clientConfig, { clock }), (client) => client.close());
   const witness = startWitness({ ...lab.client, workload: nodes }, clock, lines.machine);
   stack.defer(() => witness.stop());
-  const acts = new Acts({ lab, witness, clock, timeoutMs, headline: lines.headline });
-  await acts.begin({ withControlPlane: true });
+  lines.headline("Cluster demo with three workers");
+  await applyExample(management, clock, "cluster.yaml", addControlPlane);
+  // Cluster API only polls whether workers may follow a control plane that was not ready.
+  const isReady = async (): Promise<boolean> => {
+    const cluster = await management.get(clusters, { namespace: NAMESPACE, name: CLUSTER });
+    return JSON.stringify(cluster?.["status"] ?? {}).includes('"readyReplicas":1');
+  };
+  await until(clock, "the control plane is ready", isReady, timeoutMs);
+  await applyExample(management, clock, "workers.yaml", addVersion);
+  await witness.until("three workers up", up(4), timeoutMs);
   await tellWhatIsThere({ lab, workload, port }, terminal);
   await terminal.ended();
 }

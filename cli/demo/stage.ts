@@ -108,7 +108,8 @@ spec:
         - { volumeType: image, imageName: default/leap-15, volumeSize: 20Gi, bootOrder: 1 }
 `;
 
-function example(file: string): Promise<string> {
+/** The text of a file in docs/examples. */
+export function example(file: string): Promise<string> {
   return projectFile(`docs/examples/${file}`);
 }
 

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import type { Lab } from "#lab/lab.ts";
 import { NAMESPACE } from "#cli/demo/stage.ts";
+import { until } from "#cli/demo/until.ts";
 import type { KubeClient } from "#platform/kube/client.ts";
 import type { KubeObject, ResourceType } from "#platform/kube/resource.ts";
 import {
@@ -9,7 +10,7 @@ import {
   virtualMachineInstances,
   virtualMachines,
 } from "#platform/kube/resources.ts";
-import { sleep, type Clock } from "#platform/process/clock.ts";
+import type { Clock } from "#platform/process/clock.ts";
 
 /** What an independent observer has seen of one machine; times in monotonic ms. */
 export interface Sighting {
@@ -121,13 +122,7 @@ export function startWitness(
   }
   return {
     machines,
-    until: async (what, wanted, timeoutMs) => {
-      const end = clock.monotonic() + timeoutMs;
-      while (!wanted([...machines.values()])) {
-        if (clock.monotonic() > end) throw new Error(`not reached within ${timeoutMs / 1000} s: ${what}`);
-        await sleep(clock, 20);
-      }
-    },
+    until: (what, wanted, timeoutMs) => until(clock, what, () => wanted([...machines.values()]), timeoutMs),
     stop: () => ending.abort(new Error("the demo is over")),
   };
 }

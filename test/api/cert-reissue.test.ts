@@ -9,7 +9,7 @@ import type { KubeClient } from "#platform/kube/client.ts";
 import { clusters, harvesterClusters, secrets } from "#platform/kube/resources.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
-import { clientKubeconfig } from "#test/support/client-kubeconfig.ts";
+import { clientKubeconfig } from "#lab/control-plane/client-kubeconfig.ts";
 import {
   clientOf,
   connectionTo,

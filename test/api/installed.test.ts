@@ -25,7 +25,7 @@ let commit: string;
 
 beforeAll(async () => {
   // The demo gets none of this machine's variables, so it may reach no module proxy.
-  await Promise.all([prepareDemo(testHost(), undefined), rke2Manifests(testHost())]);
+  await Promise.all([prepareDemo(testHost(), { needsCore: true }), rke2Manifests(testHost())]);
   folder = await mkdtemp(join(tmpdir(), "capfn-installed-"));
   clone = join(folder, "clone");
   await mkdir(clone);

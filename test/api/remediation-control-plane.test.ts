@@ -5,7 +5,7 @@ import { readAuditLog } from "#lab/control-plane/audit-log.ts";
 import { lastLogLines } from "#lab/control-plane/supervised-process.ts";
 import type { KubeObject, NewObject, ResourceType } from "#platform/kube/resource.ts";
 import { clusters, machineRemediations, machines, nodes, secrets } from "#platform/kube/resources.ts";
-import { clientKubeconfig } from "#test/support/client-kubeconfig.ts";
+import { clientKubeconfig } from "#lab/control-plane/client-kubeconfig.ts";
 import { installKubeadmKinds, startKubeadmControlPlane } from "#test/support/kubeadm-control-plane.ts";
 import {
   all,

@@ -1,53 +1,47 @@
 import "reflect-metadata";
 import { createPrivateKey, randomInt, webcrypto } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import * as x509 from "@peculiar/x509";
-import { lastLogLines, startSupervised } from "#lab/control-plane/supervised-process.ts";
-import type { SupervisedProcess } from "#lab/control-plane/supervised-process.ts";
-import { createEtcdClient, type EtcdClient } from "#platform/etcd/client.ts";
+import {
+  CLIENT_PORT,
+  type EtcdMember,
+  type EtcdPeer,
+  loopbackNetwork,
+  PEER_PORT,
+  startEtcdMember,
+  untilServing,
+} from "#lab/control-plane/etcd-member.ts";
 import type { EtcdCredentials } from "#platform/etcd/endpoint.ts";
-import { callByGrpc } from "#platform/etcd/grpc.ts";
 import { sleep, systemClock } from "#platform/process/clock.ts";
 import { issueClientCertificate, type AuthorityPair } from "#platform/x509/client-certificate.ts";
 import { startFaultProxy, type EtcdFaults } from "#test/support/etcd-fault-proxy.ts";
 import { builtEtcd, type EtcdProgram } from "#test/support/etcd-programs.ts";
 
 const clock = systemClock();
-const CLIENT_PORT = 2379;
 /** Where members serve clients when a fault proxy has the port that they announce. */
 const HIDDEN_PORT = 2378;
-const PEER_PORT = 2380;
 /** Where HTTP is served, the gateway too, by members that have a port for it. */
 const HTTP_PORT = 2382;
-
-/** One real etcd process with TLS towards clients and peers, on a loopback address of its own. */
-export interface TestMember {
-  readonly name: string;
-  readonly address: string;
-  /** Not to be confused with the member id, which only the cluster knows. */
-  readonly process: SupervisedProcess;
-  readonly client: EtcdClient;
-}
 
 export interface TestEtcdCluster extends AsyncDisposable {
   readonly authority: AuthorityPair;
   readonly credentials: EtcdCredentials;
-  readonly members: readonly TestMember[];
-  member(name: string): TestMember;
+  readonly members: readonly EtcdMember[];
+  member(name: string): EtcdMember;
   idOf(name: string): Promise<string>;
-  leader(): Promise<TestMember>;
+  leader(): Promise<EtcdMember>;
   /** Adds a member to the list, as a learner or at once as a voter; it is not started. Returns its address. */
   addUnstarted(options: { learner: boolean }): Promise<string>;
   /** Writes a value, which the product never does. */
   put(key: string, value: Buffer): Promise<void>;
   /** Starts a member that was added before. */
-  join(name: string, address: string): Promise<TestMember>;
+  join(name: string, address: string): Promise<EtcdMember>;
 }
 
 export interface TestEtcdOptions {
@@ -74,8 +68,7 @@ export async function startEtcdCluster(
   if (typeof binary !== "string") throw new Error(binary.missing);
   const directory = await mkdtemp(join(tmpdir(), "capfn-etcd-members-"));
   const authority = options.authority ?? (await createAuthority("rsa"));
-  // A network of its own, so that clusters of parallel tests do not meet.
-  const network = `127.${randomInt(16, 250)}.${randomInt(1, 250)}`;
+  const network = loopbackNetwork();
   let next = 1;
   const newAddress = () => `${network}.${(next += 1)}`;
   const nodes = names.map((name) => ({ name, address: newAddress() }));
@@ -85,71 +78,30 @@ export async function startEtcdCluster(
     validMs: 3_600_000,
   });
   const credentials: EtcdCredentials = { caPem: authority.certPem, ...client };
-  const members: TestMember[] = [];
+  const members: EtcdMember[] = [];
   const proxies: (() => void)[] = [];
-  const clientOf = (address: string) =>
-    createEtcdClient({
-      url: `https://${address}:${CLIENT_PORT}`,
-      credentials,
-      timeoutMs: 5_000,
-      signal: new AbortController().signal,
-      call: callByGrpc,
-    });
 
   const start = async (
-    name: string,
-    address: string,
-    initial: { cluster: string; state: "new" | "existing" },
+    { name, address }: EtcdPeer,
+    peers: readonly EtcdPeer[],
+    state: "new" | "existing",
   ) => {
     const serving = await issueServing(authority, address);
-    const [cert, key, ca] = ["crt", "key", "ca"].map((end) => join(directory, `${address}.${end}`)) as [
-      string,
-      string,
-      string,
+    const flags = [
+      `--initial-cluster-state=${state}`,
+      ...(options.faults === undefined ? [] : [`--listen-client-urls=https://${address}:${HIDDEN_PORT}`]),
+      ...(program.splitsPorts ? [`--listen-client-http-urls=https://${address}:${HTTP_PORT}`] : []),
+      ...program.flags,
+      ...(options.strict === false ? ["--strict-reconfig-check=false"] : []),
+      ...(options.flags ?? []),
     ];
-    await Promise.all([
-      writeFile(cert, serving.certPem),
-      writeFile(key, serving.keyPem),
-      writeFile(ca, authority.certPem),
-    ]);
-    const process = startSupervised({
-      name: `etcd ${name}`,
-      command: binary,
-      args: [
-        `--name=${name}`,
-        `--data-dir=${join(directory, `data-${address}`)}`,
-        `--listen-client-urls=https://${address}:${options.faults === undefined ? CLIENT_PORT : HIDDEN_PORT}`,
-        `--advertise-client-urls=https://${address}:${CLIENT_PORT}`,
-        `--listen-peer-urls=https://${address}:${PEER_PORT}`,
-        `--initial-advertise-peer-urls=https://${address}:${PEER_PORT}`,
-        `--initial-cluster=${initial.cluster}`,
-        `--initial-cluster-state=${initial.state}`,
-        ...["", "peer-"].flatMap((kind) => [
-          `--${kind}cert-file=${cert}`,
-          `--${kind}key-file=${key}`,
-          `--${kind}trusted-ca-file=${ca}`,
-          `--${kind}client-cert-auth=true`,
-        ]),
-        ...(program.splitsPorts ? [`--listen-client-http-urls=https://${address}:${HTTP_PORT}`] : []),
-        ...program.flags,
-        "--heartbeat-interval=100",
-        "--election-timeout=1000",
-        "--log-level=warn",
-        ...(options.strict === false ? ["--strict-reconfig-check=false"] : []),
-        ...(options.flags ?? []),
-      ],
-      // A member is idle between heartbeats, and each of them would wake a second thread for nothing.
-      variables: { GOMAXPROCS: "1" },
-      directory,
-      logPath: join(directory, `${address}.log`),
-      clock,
-    });
+    const settings = { name, address, binary, directory, serving, credentials, peers, flags };
+    const member = await startEtcdMember(clock, settings);
     if (options.faults !== undefined) {
       const { faults } = options;
       const [port, to] = [CLIENT_PORT, HIDDEN_PORT];
       proxies.push(await startFaultProxy({ member: name, address, port, to, serving, credentials, faults }));
     }
-    const member: TestMember = { name, address, process, client: clientOf(address) };
     members.push(member);
     return member;
   };
@@ -159,8 +111,6 @@ export async function startEtcdCluster(
     await Promise.all(members.map(({ process }) => process.stop()));
     await rm(directory, { recursive: true, force: true });
   };
-  const peers = (all: readonly { name: string; address: string }[]) =>
-    all.map(({ name, address }) => `${name}=https://${address}:${PEER_PORT}`).join(",");
   const anyMembers = () => Promise.any(members.map(({ client: each }) => each.members()));
 
   const cluster: TestEtcdCluster = {
@@ -193,17 +143,15 @@ export async function startEtcdCluster(
       const listed = (await anyMembers()).members.map(({ name: known, peerURLs: [url = ""] }) =>
         url.includes(`//${address}:`) ? { name, address } : { name: known, address: new URL(url).hostname },
       );
-      const member = await start(name, address, { cluster: peers(listed), state: "existing" });
-      await untilServing(member, false);
+      const member = await start({ name, address }, listed, "existing");
+      await untilServing(clock, member, false);
       return member;
     },
     [Symbol.asyncDispose]: dispose,
   };
   try {
-    await Promise.all(
-      nodes.map(({ name, address }) => start(name, address, { cluster: peers(nodes), state: "new" })),
-    );
-    await Promise.all(members.map((member) => untilServing(member, true)));
+    await Promise.all(nodes.map((node) => start(node, nodes, "new")));
+    await Promise.all(members.map((member) => untilServing(clock, member)));
     // Peers count as connected only after five seconds; before, etcd refuses to change its member list.
     if (names.length > 1 && options.strict !== false) await sleep(clock, 5_200);
     return cluster;
@@ -235,15 +183,6 @@ async function putByHttp(
   const [answer] = (await once(sent, "response")) as [IncomingMessage];
   if (answer.statusCode !== 200) throw new Error(`etcd did not write: ${await text(answer)}`);
   answer.resume();
-}
-
-async function untilServing({ client, process, name }: TestMember, voter: boolean): Promise<void> {
-  for (let tries = 0; ; tries += 1) {
-    const status = await client.status().catch(() => undefined);
-    if (status?.leader !== undefined || (!voter && status !== undefined)) return;
-    if (tries > 600) throw new Error(`etcd ${name} does not serve: ${lastLogLines(process)}`);
-    await sleep(clock, 100);
-  }
 }
 
 function fail(message: string): never {

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { until } from "#test/e2e/until.ts";
-import type { TestMember } from "#test/support/etcd-cluster.ts";
+import type { EtcdMember } from "#lab/control-plane/etcd-member.ts";
 
 const run = promisify(execFile);
 
@@ -15,7 +15,7 @@ export async function untilFrozen(argument: string): Promise<void> {
 }
 
 /** Freezes a member of etcd, and resolves when it answers no more. */
-export function freeze(member: TestMember): Promise<void> {
+export function freeze(member: EtcdMember): Promise<void> {
   member.process.signal("STOP");
   return untilFrozen(`--listen-peer-urls=https://${member.address}:`);
 }

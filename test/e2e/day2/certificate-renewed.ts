@@ -11,7 +11,7 @@ import { clusterManifests } from "#test/e2e/day2/machines.ts";
 import type { Day2 } from "#test/e2e/day2/stage.ts";
 import type { Scenario } from "#test/e2e/scenario.ts";
 import { claim, until } from "#test/e2e/until.ts";
-import { clientKubeconfig } from "#test/support/client-kubeconfig.ts";
+import { clientKubeconfig } from "#lab/control-plane/client-kubeconfig.ts";
 
 const CLUSTER = "certs";
 /** How long ago the old certificate was issued, and how long it lasts: two thirds of its life are over soon. */

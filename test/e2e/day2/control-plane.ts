@@ -1,11 +1,12 @@
 import * as z from "zod";
 import { NAMESPACE } from "#cli/demo/stage.ts";
+import type { EtcdMember } from "#lab/control-plane/etcd-member.ts";
 import { installManifests } from "#lab/control-plane/install-manifests.ts";
 import { events, harvesterMachines, machines, secrets } from "#platform/kube/resources.ts";
 import { clusterManifests, conditionsOf, machineManifests } from "#test/e2e/day2/machines.ts";
 import type { Day2 } from "#test/e2e/day2/stage.ts";
 import { until } from "#test/e2e/until.ts";
-import { startEtcdCluster, type TestEtcdCluster, type TestMember } from "#test/support/etcd-cluster.ts";
+import { startEtcdCluster, type TestEtcdCluster } from "#test/support/etcd-cluster.ts";
 
 /** The annotation by which Cluster API waits with a Machine until its etcd member is gone. */
 const HOOK = "pre-terminate.delete.hook.machine.cluster.x-k8s.io/capfn-etcd";
@@ -30,12 +31,12 @@ const eventSchema = z.looseObject({
 });
 
 /** The member that leads. On a busy machine there may be an election at any time. */
-export function leaderOf(etcd: TestEtcdCluster): Promise<TestMember> {
+export function leaderOf(etcd: TestEtcdCluster): Promise<EtcdMember> {
   return until("etcd has a leader", () => etcd.leader().catch(() => undefined));
 }
 
 /** Names of the members, as this one lists them. A read that a new leader has cut off is made again. */
-export async function listedBy(member: TestMember): Promise<readonly string[]> {
+export async function listedBy(member: EtcdMember): Promise<readonly string[]> {
   try {
     return (await member.client.members()).members.map(({ name }) => name);
   } catch (error) {

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
+import { machineObjects, type MachineOptions } from "#cli/demo/machine-objects.ts";
 import { CLUSTER, NAMESPACE } from "#cli/demo/stage.ts";
 import type { Lab } from "#lab/lab.ts";
 import { apiVersionOf, type NewObject, type ResourceType } from "#platform/kube/resource.ts";
@@ -8,7 +9,7 @@ import { harvesterMachines, machines, virtualMachineInstances } from "#platform/
 import { systemClock } from "#platform/process/clock.ts";
 import { all } from "#test/e2e/day2/objects.ts";
 import { until } from "#test/e2e/until.ts";
-import { objectsIn, repository } from "#test/support/documentation.ts";
+import { repository } from "#test/support/documentation.ts";
 
 /** Where the objects are. */
 interface OnStage {
@@ -123,49 +124,9 @@ export async function trouble({ lab }: OnStage): Promise<string> {
 }
 
 /** A Machine of nobody's, and its HarvesterMachine as the workers of the examples have it. */
-export function machineManifests(
-  name: string,
-  options: {
-    readonly cluster?: string;
-    readonly labels?: Record<string, string>;
-    readonly infrastructureAnnotations?: Record<string, string>;
-    readonly namespace?: string;
-    readonly networks?: readonly string[];
-    readonly failureDomain?: string;
-  } = {},
-): NewObject[] {
-  const { cluster = CLUSTER, labels = {}, infrastructureAnnotations: annotations = {} } = options;
-  const { namespace = NAMESPACE, networks, failureDomain } = options;
-  const metadata = {
-    name,
-    namespace,
-    labels: { "cluster.x-k8s.io/cluster-name": cluster, ...labels },
-  };
-  const workersFile = readFileSync(join(repository, "docs", "examples", "workers.yaml"), "utf8");
-  const template = objectsIn(workersFile).find(({ kind }) => kind === "HarvesterMachineTemplate");
-  const { spec } = z
-    .looseObject({ template: z.looseObject({ spec: z.looseObject({}) }) })
-    .parse(template?.["spec"]).template;
-  const { group: apiGroup, kind } = harvesterMachines;
-  return [
-    {
-      apiVersion: apiVersionOf(harvesterMachines),
-      kind,
-      metadata: { ...metadata, annotations },
-      spec: { ...spec, ...(networks && { networks }) },
-    },
-    {
-      apiVersion: apiVersionOf(machines),
-      kind: machines.kind,
-      metadata,
-      spec: {
-        clusterName: cluster,
-        bootstrap: { dataSecretName: "demo-workers-bootstrap" },
-        infrastructureRef: { apiGroup, kind, name },
-        ...(failureDomain !== undefined && { failureDomain }),
-      },
-    },
-  ];
+export function machineManifests(name: string, options: MachineOptions = {}): NewObject[] {
+  const example = readFileSync(join(repository, "docs", "examples", "workers.yaml"), "utf8");
+  return machineObjects(example, name, options);
 }
 
 /** A Cluster with its HarvesterCluster; VMs get their addresses from the pool, or from DHCP without one. */

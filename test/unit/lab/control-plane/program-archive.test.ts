@@ -49,6 +49,8 @@ beforeEach(async () => {
     GOPROXY: "off",
     GOMODCACHE: join(root, "go"),
     CAPFN_ENVTEST_INDEX: "http://127.0.0.1:1/index.yaml",
+    CAPFN_CONDA_MIRROR: "http://127.0.0.1:1",
+    CAPFN_DEBIAN_MIRROR: "http://127.0.0.1:1",
   };
   host = {
     environment: { get: (name) => variables[name] },
@@ -86,12 +88,12 @@ describe("the archive of the demo's programs", () => {
       ...DEFINITIONS.map((name) => file(`manifests/${name}.json`, JSON.stringify([manifest]))),
       file("manifests/rke2-v0.21.0.json", JSON.stringify([rke2])),
     ]);
-    await prepareDemo(host, address);
+    await prepareDemo(host, { archive: address, needsCore: false });
     const path = await findBinary(host, "etcd");
     expect(await readFile(path, "utf8")).toMatch(/^program bin\/etcd-/);
     expect((await stat(path)).mode & 0o777).toBe(0o755);
     expect(asked).toEqual(["/v1/SHA256SUMS", `/v1/${NAME}`]);
-    await prepareDemo(host, address);
+    await prepareDemo(host, { archive: address, needsCore: false });
     expect(asked).toHaveLength(2);
   });
 

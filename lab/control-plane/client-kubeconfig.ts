@@ -5,9 +5,10 @@ import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 export async function clientKubeconfig(
   { certificateAuthority, server, caPem }: ControlPlane,
   validity: { readonly notBefore: Date; readonly notAfter: Date },
+  user = "kubernetes-admin",
 ): Promise<string> {
   const names = [{ ip: "127.0.0.1" }, { dns: "localhost" }];
-  const subject = "O=system:masters, CN=kubernetes-admin";
+  const subject = `O=system:masters, CN=${user}`;
   const { certPem, keyPem } = await certificateAuthority.issue(subject, names, validity);
   return stringify({
     apiVersion: "v1",
