@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { allFunctions } from "#operator/functions.ts";
+import { functionsOn } from "#operator/functions.ts";
 import type { PolicyRule } from "#functions/contract/function.ts";
 import { createApiRequests, type ApiRequests } from "#platform/kube/api-requests.ts";
 import type { ConnectionConfig } from "#platform/kube/connection-config.ts";
@@ -87,9 +87,11 @@ export const rights: Scenario<Stage> = {
 
 /** In the hub's process the hub's account does what all functions declare. */
 function accounts({ runner }: Stage): { account: string; rules: readonly PolicyRule[] }[] {
+  // The chart's default: it creates no account and grants nothing for LXD and Incus.
+  const installed = functionsOn(["harvester"]);
   if (runner === "in-process")
-    return [{ account: "capfn-hub", rules: allFunctions.flatMap(({ rbac }) => rbac) }];
-  return allFunctions.map(({ name, rbac }) => ({ account: `capfn-${name}`, rules: rbac }));
+    return [{ account: "capfn-hub", rules: installed.flatMap(({ rbac }) => rbac) }];
+  return installed.map(({ name, rbac }) => ({ account: `capfn-${name}`, rules: rbac }));
 }
 
 /** The single calls of a rule on the management cluster. */

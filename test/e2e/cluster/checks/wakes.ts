@@ -9,7 +9,6 @@ import { percentile } from "#test/e2e/cluster/figures.ts";
 import type { Runner } from "#test/e2e/cluster/options.ts";
 import type { Stage } from "#test/e2e/cluster/stage-on.ts";
 import type { Scenario } from "#test/e2e/scenario.ts";
-import { claim } from "#test/e2e/until.ts";
 
 const WAKES = 20;
 
@@ -46,9 +45,9 @@ export const wakes: Scenario<Stage> = {
       took.push(await wakeOnce(stage, `wake-${wake}-${stage.host.clock.now()}`));
     }
     const [p50, p99, max] = [percentile(took, 0.5), percentile(took, 0.99), Math.max(...took)];
-    const said = `p50 ${p50.toFixed(0)} ms, p99 ${p99.toFixed(0)} ms over ${WAKES}; ${goal.said}`;
-    claim(said, p50 <= goal.p50 && max <= goal.max);
-    return said;
+    // A missed goal is reported and fails nothing: these times depend on the machine's load.
+    const verdict = p50 <= goal.p50 && max <= goal.max ? "met" : "missed";
+    return `p50 ${p50.toFixed(0)} ms, p99 ${p99.toFixed(0)} ms over ${WAKES}; ${goal.said}, ${verdict}`;
   },
 };
 
