@@ -1,14 +1,35 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
-import { apiReporter } from "./test/support/api-reporter.ts";
 import { LongestFirst } from "./test/support/longest-first.ts";
+import { summaryReporter } from "./test/support/summary-reporter.ts";
 
 /** How long `expect.poll` waits: a machine that others use too may give a process no turn for a second, which is the default. */
 const patient = { poll: { timeout: 20_000 } };
 
+/** The tests of one folder, which share two API servers. */
+function onApiServers(name: string, index: number) {
+  return {
+    test: {
+      name,
+      include: [`test/${name}/**/*.test.ts`],
+      globalSetup: ["test/support/global-setup.ts"],
+      setupFiles: ["test/support/api-worker.ts"],
+      // Real servers and containers, beside two other files. Only a test that fails waits so long.
+      testTimeout: 360_000,
+      expect: { poll: { timeout: 90_000 } },
+      hookTimeout: 1_800_000,
+      isolate: false,
+      // Three keep two cores busy, also while one of them waits; more only delay each other.
+      maxWorkers: 3,
+      // Projects run one after the other.
+      sequence: { groupOrder: index + 1 },
+    },
+  };
+}
+
 export default defineConfig({
   test: {
-    reporters: ["default", apiReporter()],
+    reporters: ["default", summaryReporter()],
     sequence: { sequencer: LongestFirst },
     // What workers and the processes they start have compiled is kept for the next ones.
     env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/node") },
@@ -25,24 +46,7 @@ export default defineConfig({
           maxWorkers: "100%",
         },
       },
-      {
-        test: {
-          name: "api",
-          include: ["test/api/**/*.test.ts"],
-          globalSetup: ["test/support/global-setup.ts"],
-          setupFiles: ["test/support/api-worker.ts"],
-          // Real servers and containers, beside two other files. Only a test that fails waits so long.
-          testTimeout: 360_000,
-          expect: { poll: { timeout: 90_000 } },
-          hookTimeout: 1_800_000,
-          // As above: files share what a worker has loaded.
-          isolate: false,
-          // Three keep two cores busy, also while one of them waits; more only make each other late.
-          maxWorkers: 3,
-          // Vitest wants projects with other numbers of workers apart when both run.
-          sequence: { groupOrder: 1 },
-        },
-      },
+      ...["api", "integration", "release"].map(onApiServers),
     ],
   },
 });

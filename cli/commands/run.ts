@@ -18,7 +18,7 @@ export function addRunCommand(program: Command, terminal: Terminal): void {
     .summary("run the hub and all functions in this process")
     .description(
       "Watches the management cluster, hypervisors and workload clusters, and runs each function when an object needs it.\n" +
-        "Between changes nothing runs, and nothing polls. On SIGTERM or SIGINT it finishes the current steps, then ends.",
+        "Watches drive the work: between changes no function runs. On SIGTERM or SIGINT it finishes the current steps, then ends.",
     );
   for (const option of [...hubClusterOptions, ...shardOptions, ...broadcastOptions])
     command.addOption(option);

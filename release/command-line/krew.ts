@@ -19,7 +19,7 @@ export function krewManifest({ version, url, archives }: KrewParts): Released {
     metadata: { name: "capfn" },
     spec: {
       version: `v${version}`,
-      shortDescription: "See and fix Cluster API machines on Harvester",
+      shortDescription: "Fix Cluster API machines on Harvester, LXD, Incus",
       description:
         "Shows what a machine on Harvester waits for and what you can do; creates, backs up and restores clusters.",
       platforms: [...archives].map(([arch, { name, content }]) => ({

@@ -56,7 +56,8 @@ function chartMetadata(): object {
   return {
     apiVersion: "v2",
     name: "capfn",
-    description: "Cluster API infrastructure provider for Harvester, run by event-driven functions",
+    description:
+      "Cluster API infrastructure provider for Harvester, LXD and Incus, run by event-driven functions",
     type: "application",
     version,
     appVersion: version,

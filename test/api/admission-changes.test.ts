@@ -13,7 +13,7 @@ import {
 } from "#api/names.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
-import { objectsApi, type Answer, type ObjectsApi } from "#test/api/objects-api.ts";
+import { objectsApi, type Answer, type ObjectsApi } from "#test/support/objects-api.ts";
 import { installAdmission } from "#test/support/admission.ts";
 import { newNamespace, privateControlPlane } from "#test/support/control-planes.ts";
 import { ownCrds } from "#test/support/global-setup.ts";

@@ -8,7 +8,7 @@ import { infrastructureGroup } from "#api/names.ts";
 import type { ControlPlane } from "#lab/control-plane/control-plane.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
-import { objectsApi, type Answer, type ObjectsApi } from "#test/api/objects-api.ts";
+import { objectsApi, type Answer, type ObjectsApi } from "#test/support/objects-api.ts";
 import { installAdmission } from "#test/support/admission.ts";
 import * as played from "#test/support/cluster-objects.ts";
 import { newNamespace, privateControlPlane } from "#test/support/control-planes.ts";

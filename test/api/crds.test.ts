@@ -8,7 +8,7 @@ import { customResources } from "#api/custom-resources.ts";
 import { harvesterResources } from "#api/harvester-resources.ts";
 import { infrastructureGroup } from "#api/names.ts";
 import { generateCrds } from "#render/crds.ts";
-import { objectsApi, type ObjectsApi } from "#test/api/objects-api.ts";
+import { objectsApi, type ObjectsApi } from "#test/support/objects-api.ts";
 import { clientOf, newNamespace, sharedManagement } from "#test/support/control-planes.ts";
 import * as objects from "#test/unit/api/running-cluster.ts";
 import { renderedSchema } from "#test/unit/api/structural-fields.ts";

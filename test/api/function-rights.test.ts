@@ -32,7 +32,7 @@ import { fromPools } from "#test/chaos/manifests.ts";
 import { sharedStage } from "#test/chaos/shared-stage.ts";
 import { openTheatre, type Theatre } from "#test/chaos/theatre.ts";
 import { openPlay } from "#test/chaos/trial.ts";
-import { expectSound, leftOnHarvester } from "#test/api/faults/stage.ts";
+import { expectSound, leftOnHarvester } from "#test/support/fault-stage.ts";
 import { privateControlPlane, testHost, testUsers } from "#test/support/control-planes.ts";
 import { ownCrds } from "#test/support/global-setup.ts";
 

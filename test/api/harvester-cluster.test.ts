@@ -9,8 +9,8 @@ import {
   services,
 } from "#platform/kube/resources.ts";
 import { dnsLabel } from "#functions/harvester/clusters/cluster-names.ts";
-import { eyes, noEndpoint } from "#test/api/cluster-eyes.ts";
-import { expectSound, expectSoundOnceHeard, faultStage } from "#test/api/faults/stage.ts";
+import { eyes, noEndpoint } from "#test/support/cluster-eyes.ts";
+import { expectSound, expectSoundOnceHeard, faultStage } from "#test/support/fault-stage.ts";
 import type { Play } from "#test/chaos/trial.ts";
 
 const stage = faultStage();

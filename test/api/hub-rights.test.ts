@@ -11,7 +11,7 @@ import { BASIC_CONTROLLERS } from "#lab/control-plane/kube-controller-manager.ts
 import { configMaps, namespaces } from "#platform/kube/resources.ts";
 import { createKubeClient } from "#platform/kube/rest.ts";
 import { systemClock } from "#platform/process/clock.ts";
-import { expectSound, leftOnHarvester } from "#test/api/faults/stage.ts";
+import { expectSound, leftOnHarvester } from "#test/support/fault-stage.ts";
 import { fromPools } from "#test/chaos/manifests.ts";
 import { stageApi } from "#test/chaos/own-stage.ts";
 import { sharedStage } from "#test/chaos/shared-stage.ts";

@@ -102,7 +102,10 @@ const onIncus = onDaemons(daemons);
 program
   .command(onIncus.name)
   .description(`${onIncus.summary}; as root on Debian 12`)
-  .option("--all", "play every scenario on each daemon; else each plays a share, as in npm test")
+  .option(
+    "--all",
+    "play every scenario on each daemon; else each plays a share, as in npm run test:integration",
+  )
   .addOption(new Option("--on <daemon>", "only this daemon").choices(daemons))
   .addOption(only)
   .addOption(json)
@@ -115,7 +118,14 @@ program
   .command("incus-7")
   .description("instances, and a load balancer from an OCI image, on a real Incus 7; as root on Debian 12")
   .action(() => {
-    const tests = ["--project", "api", "incus-instances", "incus-oci", "--testNamePattern", "Incus 7"];
+    const tests = [
+      "--project",
+      "integration",
+      "incus-instances",
+      "incus-oci",
+      "--testNamePattern",
+      "Incus 7",
+    ];
     const words = ["run", ...tests, "--reporter", "verbose", "--hideSkippedTests"];
     const env = { ...process.env, [incus7Variable]: "1" };
     process.exitCode = spawnSync("vitest", words, { env, stdio: "inherit" }).status ?? 1;

@@ -21,7 +21,7 @@ import type { EtcdCredentials } from "#platform/etcd/endpoint.ts";
 import { sleep, systemClock } from "#platform/process/clock.ts";
 import { issueClientCertificate, type AuthorityPair } from "#platform/x509/client-certificate.ts";
 import { startFaultProxy, type EtcdFaults } from "#test/support/etcd-fault-proxy.ts";
-import { builtEtcd, type EtcdProgram } from "#test/support/etcd-programs.ts";
+import { labEtcd, type EtcdProgram } from "#test/support/etcd-programs.ts";
 
 const clock = systemClock();
 /** Where members serve clients when a fault proxy has the port that they announce. */
@@ -47,7 +47,7 @@ export interface TestEtcdCluster extends AsyncDisposable {
 export interface TestEtcdOptions {
   readonly authority?: AuthorityPair;
   readonly flags?: readonly string[];
-  /** What the members run; the etcd that is built when left out. */
+  /** What the members run; the lab's etcd when left out. */
   readonly program?: EtcdProgram;
   /**
    * Whether etcd itself refuses changes that may cost the quorum, as it does by default; true when absent. Then nothing can be changed in the first
@@ -63,7 +63,7 @@ export async function startEtcdCluster(
   names: readonly string[],
   options: TestEtcdOptions = {},
 ): Promise<TestEtcdCluster> {
-  const program = options.program ?? builtEtcd;
+  const program = options.program ?? labEtcd;
   const binary = await program.find();
   if (typeof binary !== "string") throw new Error(binary.missing);
   const directory = await mkdtemp(join(tmpdir(), "capfn-etcd-members-"));

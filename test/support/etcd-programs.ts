@@ -4,6 +4,7 @@ import { findBinary } from "#lab/control-plane/assets.ts";
 import { systemClock } from "#platform/process/clock.ts";
 import { processEnvironment } from "#platform/process/environment.ts";
 import { debianPackage } from "#test/support/debian-programs.ts";
+import { leaveOut } from "#test/support/skips.ts";
 
 /** A program that clusters of the tests are made of. */
 export interface EtcdProgram {
@@ -16,16 +17,16 @@ export interface EtcdProgram {
   readonly splitsPorts: boolean;
 }
 
-/** The one that control planes of the tests have too, of the newest minor version that is built. */
-export const builtEtcd: EtcdProgram = {
-  title: "etcd as it is built",
+/** The one that the control planes of the tests run too: built if it is in the cache, else downloaded. */
+export const labEtcd: EtcdProgram = {
+  title: "the lab's etcd",
   find: () =>
     findBinary({ environment: processEnvironment(), clock: systemClock(), progress: () => {} }, "etcd"),
   flags: ["--unsafe-no-fsync"],
   splitsPorts: true,
 };
 
-/** Two minor versions older: etcd 3.4, as Debian 12 has it. It cannot leave out syncing to the disk, and logs as it did before. */
+/** etcd 3.4, as Debian 12 has it. It cannot leave out syncing to the disk, and logs as it did before. */
 const debianEtcd: EtcdProgram = {
   title: "Debian's etcd",
   find: async () => {
@@ -39,14 +40,14 @@ const debianEtcd: EtcdProgram = {
   splitsPorts: false,
 };
 
-/** Those that can be had here; prints why another cannot. Never fewer than the built one. */
+/** Those that can be had here; prints why another cannot. The lab's is always among them. */
 export async function etcdProgramsHere(): Promise<readonly EtcdProgram[]> {
   const found = await Promise.all(
-    [builtEtcd, debianEtcd].map(async (each) => ({ each, path: await each.find() })),
+    [labEtcd, debianEtcd].map(async (each) => ({ each, path: await each.find() })),
   );
   return found.flatMap(({ each, path }) => {
     if (typeof path === "string") return [each];
-    console.warn(`not tested with ${each.title}: ${path.missing}`);
+    leaveOut(each.title, path.missing);
     return [];
   });
 }

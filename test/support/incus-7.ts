@@ -1,6 +1,6 @@
 import { lxdLabHere } from "#lab/incus/lxd-packages.ts";
 
-/** Set by `npm run e2e -- incus-7`; `npm test` has no time for a third daemon. */
+/** Set by `npm run e2e -- incus-7`; the integration tests have no time for a third daemon. */
 export const incus7Variable = "TEST_INCUS_7";
 
 /** The files of Incus 7 if tests on it are asked for. Then it is an error that they cannot be had. */

@@ -1,22 +1,18 @@
 import { basename } from "node:path";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** Files that take minutes. One that is begun last keeps a processor idle until it ends. */
+/** The longest files of each tier. One that is begun last keeps a processor idle until it ends. */
 const LONGEST: readonly string[] = [
   "incus-stories",
-  "image",
   "contract-stories",
   "day2",
   "fault-plans",
-  "installed",
   "view",
   "typed-pages",
   "harvester-stories",
-  "image-architecture",
   "etcd-remove",
   "remediation-control-plane",
   "generate-cluster",
-  "install-page",
   "pools",
   "incus-instances",
   "chart-template",
@@ -25,6 +21,8 @@ const LONGEST: readonly string[] = [
   "demo",
   "upgrade",
   "alertmanager",
+  "saved-fault-plans",
+  "demo-story",
 ];
 
 /** Begins with the longest files; the others follow as Vitest has them. */

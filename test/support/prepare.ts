@@ -1,4 +1,4 @@
-import { findBinary, type BinaryName } from "#lab/control-plane/assets.ts";
+import { builtBinary, findBinary, type BinaryName } from "#lab/control-plane/assets.ts";
 import { condaKubernetes, condaVersions } from "#lab/control-plane/conda-kubernetes.ts";
 import { kubectlProgram } from "#lab/control-plane/node-programs.ts";
 import { lxdLabHere } from "#lab/incus/lxd-packages.ts";
@@ -33,7 +33,7 @@ async function clusterApiAndTools(hasMachines: boolean): Promise<void> {
   await binaries("cluster-api-core", "kubeadm-bootstrap", "kubeadm-control-plane");
   await binaries("docker-infrastructure", "clusterctl");
   if (hasMachines) await images();
-  for (const name of ["helm", "helm-3", "helm-unittest", "skaffold"] as const) await deployTool(name);
+  for (const name of ["helm", "helm-3", "helm-unittest"] as const) await deployTool(name);
 }
 
 async function others(): Promise<void> {
@@ -42,12 +42,12 @@ async function others(): Promise<void> {
   await binaries("harvester-machines", "virt-api", "virt-controller", "harvester-load-balancer");
   await s3ServerProgram();
   await natsServerProgram();
-  for (const name of ["kubeconform", "crane"] as const) await deployTool(name);
+  await deployTool("kubeconform");
 }
 
 /**
- * Builds what the tests start, and keeps it in the cache. A test that needs a program would build it, too, but then other tests run into their time limits.
+ * Builds what the integration tests start, and keeps it in the cache. A test that needs a program would build it, too, but then other tests run into their time limits.
  * Two rows keep the processors busy while one downloads or links. Programs that share packages stand in one row, and etcd compiles Go's own for both.
  */
-const [hasMachines] = await Promise.all([system(), binaries("etcd")]);
+const [hasMachines] = await Promise.all([system(), builtBinary(host, "etcd")]);
 await Promise.all([clusterApiAndTools(hasMachines), others()]);

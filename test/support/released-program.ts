@@ -9,8 +9,8 @@ const run = promisify(execFile);
 const root = join(import.meta.dirname, "..", "..");
 const MOST_OUTPUT_BYTES = 512 * 1024 * 1024;
 
-/** The first format that users have stored: what a hub of this commit wrote, every later one reads. */
-export const FORMAT_1 = "4737c95";
+/** The commits that users may run. What a hub of one of them stored, every later hub reads. */
+export const RELEASED_COMMITS = ["4737c95", "0283fca6"] as const;
 
 /** A former state of this repository, as its users have it. */
 export interface Released {
@@ -23,8 +23,9 @@ export interface Released {
 
 /** Bundles only the command line, with the script that the commit itself has for it. */
 const BUILD = `
+import { existsSync } from "node:fs";
 import { build } from "rolldown";
-import { programBundle } from "./image/bundles.ts";
+const { programBundle } = await import(existsSync("release") ? "./release/image/bundles.ts" : "./image/bundles.ts");
 await build(programBundle("dist"));
 `;
 

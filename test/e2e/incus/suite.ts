@@ -13,6 +13,7 @@ import { openIncus, type OnIncus } from "#test/e2e/incus/stage.ts";
 import { workerAdded } from "#test/e2e/incus/worker-added.ts";
 import { workerKilled } from "#test/e2e/incus/worker-killed.ts";
 import { suiteOf, type Result, type Scenario, type Suite } from "#test/e2e/scenario.ts";
+import { leaveOut } from "#test/support/skips.ts";
 
 /** Each on what those before it leave. */
 const scenarios: readonly Scenario<OnIncus>[] = [
@@ -38,8 +39,7 @@ const shares: Readonly<Record<Daemon, readonly Scenario<OnIncus>[]>> = {
 export async function storiesOn(daemon: Daemon, host: ControlPlaneHost, isAll = false): Promise<Suite> {
   const wanted = isAll ? scenarios : shares[daemon];
   const found = wanted.includes(upgraded) ? await condaKubernetes(host, condaVersions.older) : undefined;
-  if (found !== undefined && "missing" in found)
-    console.warn(`${upgraded.name} is left out: ${found.missing}`);
+  if (found !== undefined && "missing" in found) leaveOut(upgraded.name, found.missing);
   const older = found !== undefined && "version" in found ? found : undefined;
   return suiteOf({
     name: "incus",

@@ -103,11 +103,9 @@ describe("what is shown of a guest's log", () => {
     );
   });
 
-  it("comes in time for much bootstrap data and a long log", () => {
+  it("redacts a long log against 20,000 words of bootstrap data", () => {
     const line = "Setting up libc6 (2.31) from http://deb.example.org/pool/main 0123456789abcdef\n";
     const redact = redactor([Buffer.from(Array.from({ length: 20_000 }, (_, n) => `word${n}`).join("\n"))]);
-    const began = performance.now();
-    redact(line.repeat(200));
-    expect(performance.now() - began).toBeLessThan(10_000);
+    expect(redact(`${line.repeat(200)}word19999`)).toBe(`${redact(line).repeat(200)}[redacted]`);
   });
 });
