@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
-import { parse } from "yaml";
+import { parse, parseDocument } from "yaml";
 import * as z from "zod";
 import { tar, type Member } from "#release/image/tar.ts";
 
@@ -18,8 +18,9 @@ export interface ChartPackage {
  * packages, with the times of the files, do not. Throws, with the field, when Chart.yaml has no name or version.
  *
  * @param time seconds since the epoch
+ * @param repository where the image is pushed; becomes the default of `image.repository`
  */
-export function chartPackage(folder: string, time: number): ChartPackage {
+export function chartPackage(folder: string, time: number, repository?: string): ChartPackage {
   const chart = chartSchema.safeParse(parse(readFileSync(join(folder, "Chart.yaml"), "utf8")));
   if (!chart.success) throw new Error(`${folder}/Chart.yaml: ${z.prettifyError(chart.error)}`);
   const { name, version } = chart.data;
@@ -28,8 +29,15 @@ export function chartPackage(folder: string, time: number): ChartPackage {
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
     .filter((path) => !path.startsWith("tests/") && !path.startsWith("."))
     .map((path): Member => {
-      const content = readFileSync(join(folder, path));
+      const read = readFileSync(join(folder, path));
+      const content = path === "values.yaml" && repository !== undefined ? withImage(read, repository) : read;
       return { type: "file", path: `${name}/${path}`, content, uid: 0, mode: 0o644 };
     });
   return { file: `${name}-${version}.tgz`, content: gzipSync(tar(files, time), { level: 9 }) };
+}
+
+function withImage(values: Buffer, repository: string): Buffer {
+  const document = parseDocument(values.toString());
+  document.setIn(["image", "repository"], repository);
+  return Buffer.from(document.toString({ lineWidth: 0 }));
 }

@@ -48,7 +48,7 @@ async function release(flags: Flags): Promise<void> {
   const { version, name } = manifest;
   const image = await makeImage({ root, dist, source, reference: `${name}:${version}`, architectures });
   const reference = `docker.io/library/${name}:${version}`;
-  const chart = chartPackage(join(root, "chart"), source.time);
+  const chart = chartPackage(join(root, "chart"), source.time, repository);
   const files: Released[] = [
     { name: `${name}-${version}-linux-${architectures.join("-")}.tar`, content: image.archive },
     { name: `${name}-${version}.sbom.cdx.json`, content: Buffer.from(image.sbom) },
@@ -104,7 +104,7 @@ try {
     .option("--no-build", "take dist as it is instead of building it first")
     .option(
       "--image-repository <name>",
-      "where the image will be pushed, e.g. registry.example.com/capfn; infrastructure-components.yaml names it",
+      "where the image will be pushed, e.g. registry.example.com/capfn; the chart and infrastructure-components.yaml name it",
     )
     .option(
       "--url <url>",

@@ -1,9 +1,10 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse } from "yaml";
 import { chartPackage } from "#release/chart-package.ts";
 import { clusterctlAssets } from "#release/clusterctl.ts";
 import { checksums, provenance } from "#release/provenance.ts";
@@ -36,6 +37,17 @@ it("a chart is packed in a folder of its name, without its tests, into the same 
   expect(chartPackage(join(folder, "chart"), 7).content).toEqual(content);
   write("bad/Chart.yaml", "name: some\n");
   expect(() => chartPackage(join(folder, "bad"), 7)).toThrow(/bad\/Chart.yaml: .*version/s);
+});
+
+it("the packaged chart pulls the image from where it is pushed, and keeps its other values", () => {
+  const chart = join(import.meta.dirname, "../../../chart");
+  const input = gunzipSync(chartPackage(chart, 7, "registry.example.com/capfn").content);
+  const packaged = execFileSync("tar", ["-xOf", "-", "capfn/values.yaml"], { input, encoding: "utf8" });
+  const values = parse(readFileSync(join(chart, "values.yaml"), "utf8"));
+  expect(parse(packaged)).toEqual({
+    ...values,
+    image: { ...values.image, repository: "registry.example.com/capfn" },
+  });
 });
 
 it("the files for clusterctl are those of the repository, with the image where it is pushed [check 141]", () => {
