@@ -114,7 +114,7 @@ describe("capfn run", () => {
 });
 
 describe("capfn run --leader-elect", () => {
-  it("lets one of two act, and the other take over within 30 s when the first dies [check 116]", async () => {
+  it("lets one of two act, and the other take over when the first dies [check 116]", async () => {
     const flags = [
       "run",
       "--leader-elect",

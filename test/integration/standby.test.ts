@@ -127,9 +127,25 @@ describe("two replicas with --leader-elect", () => {
 
       // Nothing changes from here on: who takes over finds all done, whether the Lease was given back or ran out.
       const { leader, standby } = await roles(play, alive);
+      const holders: unknown[] = [];
+      const ending = new AbortController();
+      const watch = actor.theatre.clients.M.watch(leases, {
+        namespace: names.namespace,
+        signal: ending.signal,
+      });
+      const watching = (async () => {
+        for await (const event of watch)
+          if ("object" in event)
+            holders.push((event.object["spec"] as { holderIdentity?: string }).holderIdentity);
+      })().catch(() => undefined);
+      await expect.poll(() => holders).not.toEqual([]);
       const began = performance.now();
       leader.process.kill("SIGTERM");
       await ready(standby, "ok");
+      // The leader released its Lease instead of letting it expire.
+      await expect.poll(() => holders).toContain("");
+      ending.abort();
+      await watching;
       process.stderr.write(`takeover after SIGTERM, ms: ${Math.round(performance.now() - began)}\n`);
       await leader.ended;
       const third = await replica(play);
