@@ -18,8 +18,4 @@ updates:
     directory: /
     schedule:
       interval: monthly
-  - package-ecosystem: docker
-    directory: /image
-    schedule:
-      interval: monthly
   # The Go modules build only programs for tests and must move together: lab/control-plane/modules/README.md.

@@ -23,3 +23,5 @@ jobs:
       - run: npm ci
       - run: npm test
       - run: npm run demo
+      - name: Check that no download fell back to a Go build
+        run: test ! -e ~/.cache/capfn/bin

@@ -63,6 +63,7 @@ export function addDemoCommand(program: Command, terminal: Terminal): void {
         }
         terminal.say(`No real nodes here: ${here.missing}. This is the demo with a simulated Harvester.`);
       }
-      return (await import("#cli/demo/demo.ts")).runDemo(flags, terminal);
+      const realCore = flags.realCore === true || flags.on === "incus";
+      return (await import("#cli/demo/demo.ts")).runDemo({ ...flags, realCore }, terminal);
     });
 }

@@ -48,7 +48,7 @@ export async function resultOf(
     harvesterRequestsPerDelete: per(deleting.harvesterRequests, deleted),
     managementWritesPerDelete: per(deleting.managementWrites, deleted),
     workloadRequestsPerDelete: per(deleting.workloadRequests, deleted),
-    poolWrites: creating.poolWrites + deleting.poolWrites,
+    poolWrites: (await costOf(lab, [{ since: 0, until: Infinity }])).poolWrites,
     runningToProvisionedMs: { p50: percentile(waits, 0.5), p99: percentile(waits, 0.99) },
   };
 }

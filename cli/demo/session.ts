@@ -86,7 +86,7 @@ export async function openSession(
   stack.defer(() => ingress?.close());
 
   const witness = stack.adopt(
-    startWitness(lab.client, clock, () => undefined),
+    startWitness(lab.client, clock, () => undefined, lines.machine),
     (started) => started.stop(),
   );
   const running = stack.move();

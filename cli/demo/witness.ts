@@ -50,6 +50,7 @@ export function startWitness(
   clients: Lab["client"],
   clock: Clock,
   tell: (machine: string, what: string) => void,
+  onWatchError = tell,
 ): Witness {
   const machines = new Map<string, Sighting>();
   /** Names of Nodes that are initialised; of a machine that is there already its Node may be seen first. */
@@ -76,7 +77,7 @@ export function startWitness(
         if ("object" in event) see(event.object, event.type === "deleted");
       }
     })().catch((error: unknown) => {
-      if (!ending.signal.aborted) tell(type.plural, `cannot be watched: ${String(error)}`);
+      if (!ending.signal.aborted) onWatchError(type.plural, `cannot be watched: ${String(error)}`);
     });
   };
   follow(clients.management, harvesterMachines, (object, gone) => {

@@ -23,7 +23,7 @@ export interface CondaPackage {
 }
 
 /** Backoff after a failure. Without it, every API server that starts would wait for the same timeout. */
-const RETRY_AFTER_MS = 3_600_000;
+const RETRY_AFTER_MS = 120_000;
 
 /** The directory with the package's programs, fetched once; or one sentence that says why it is unavailable. */
 export async function condaPackage(
@@ -52,7 +52,7 @@ async function install(host: ControlPlaneHost, wanted: CondaPackage, target: str
       await rm(target, { recursive: true, force: true });
     }
   }
-  const message = `${name} ${version} is not available from conda-forge (${reasons.join("; ")}); it is tried again in an hour, or when ${failure} is deleted`;
+  const message = `${name} ${version} is not available from conda-forge (${reasons.join("; ")}); it is tried again in two minutes, or when ${failure} is deleted`;
   await writeFile(failure, message);
   host.progress(message);
   throw new Error(message);

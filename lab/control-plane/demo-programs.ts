@@ -30,7 +30,7 @@ export async function prepareDemo(
 ): Promise<{ readonly hasRealCore: boolean }> {
   if (archive !== undefined && !(await allBuilt(host))) await installPrograms(host, archive);
   const hasRealCore = needsCore || (await isBuilt(host, "cluster-api-core"));
-  // Programs of one Go module share a row. Built in parallel, each would compile the packages that they share.
+  // The two lists run in parallel. Programs of one Go module are built in sequence, so that their shared packages compile once.
   const rows: readonly (readonly BinaryName[])[] = [
     ["etcd", ...(hasRealCore ? (["cluster-api-core"] as const) : [])],
     ["kube-apiserver", "kube-controller-manager"],

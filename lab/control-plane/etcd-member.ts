@@ -88,10 +88,13 @@ export async function startEtcdMember(clock: Clock, options: EtcdMemberOptions):
 
 /** Resolves when the member knows a leader or, with `needsLeader` false, when it responds at all. */
 export async function untilServing(clock: Clock, member: EtcdMember, needsLeader = true): Promise<void> {
+  let hasExited = false;
+  void member.process.exited.then(() => (hasExited = true));
   for (let tries = 0; ; tries += 1) {
     const status = await member.client.status().catch(() => undefined);
     if (status?.leader !== undefined || (!needsLeader && status !== undefined)) return;
-    if (tries > 600) throw new Error(`etcd ${member.name} does not serve: ${lastLogLines(member.process)}`);
+    if (hasExited || tries > 600)
+      throw new Error(`etcd ${member.name} does not serve: ${lastLogLines(member.process)}`);
     await sleep(clock, 100);
   }
 }

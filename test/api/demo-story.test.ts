@@ -137,7 +137,7 @@ describe("the demo's output", () => {
   test("has a heading and an idle hub for each part, and event, function, outcome and time for a step", () => {
     const count = (pattern: RegExp) => printed.filter((line) => pattern.test(line)).length;
     expect(count(/ s {2}\d\. /)).toBe(Object.keys(parts).length);
-    expect(count(/At rest: 0 functions run, 0 are queued/)).toBe(Object.keys(parts).length);
+    expect(count(/Idle: 0 functions running, 0 queued/)).toBe(Object.keys(parts).length);
     expect(count(/ node\.\w+ +node-init +done +\d+ ms {2}worker-1$/)).toBeGreaterThan(0);
   });
 

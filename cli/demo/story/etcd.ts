@@ -20,10 +20,10 @@ export async function removeEtcdMember(session: Session): Promise<string> {
   await deleteAndWait(session, machines, leaving);
   let names: string[] = [];
   // A read fails during the election that follows the removal of a leader.
-  await session.until("etcd lists its members", async () => {
+  await session.until(`etcd no longer lists ${leaving}`, async () => {
     const listed = await etcd.members[0]?.client.members().catch(() => undefined);
     names = listed?.members.map(({ name }) => name).toSorted() ?? [];
-    return listed !== undefined;
+    return listed !== undefined && !names.includes(leaving);
   });
   return `etcd has kept its quorum and lists ${names.join(" and ")}.`;
 }

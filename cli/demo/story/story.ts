@@ -31,5 +31,5 @@ export async function runPart(session: Session, part: Part): Promise<void> {
   await session.untilIdle();
   const { inFlight, queued } = hub.operator.hub.figures();
   lines.result(result);
-  lines.detail(`At rest: ${inFlight} functions run, ${queued} are queued.`);
+  lines.detail(`Idle: ${inFlight} functions running, ${queued} queued.`);
 }

@@ -213,14 +213,14 @@ describe("findBinary", () => {
     ]);
   });
 
-  test("asks conda-forge again an hour after it has failed, and not before", async () => {
+  test("asks conda-forge again two minutes after it has failed, and not before", async () => {
     await fakeMicromamba("exit 1");
     await condaKubernetes(host);
     await fakeMicromamba(INSTALLS);
     expect(await condaKubernetes(host)).toEqual({
-      missing: expect.stringContaining("tried again in an hour"),
+      missing: expect.stringContaining("tried again in two minutes"),
     });
-    const clock = { ...host.clock, now: () => host.clock.now() + 3_601_000 };
+    const clock = { ...host.clock, now: () => host.clock.now() + 121_000 };
     expect(await condaKubernetes({ ...host, clock })).toHaveProperty("programs");
   });
 
