@@ -47,6 +47,8 @@ const BODY_LIMIT = 16_384;
 
 /** Where whoever is not let in yet learns how, and shows a token. */
 const ENTER = "/api/enter";
+/** The page's own files hold no data. The matched route decides, because the router decodes a path and the raw URL may differ. */
+const OPEN_ROUTES: ReadonlySet<string> = new Set(["*", "/assets/:name", ENTER]);
 const enterSchema = z.object({ token: z.string() });
 
 interface Question {
@@ -62,10 +64,9 @@ export function viewServer({ gate, files, live, clock, story, act }: ViewServerO
   );
   server.addHook("onRequest", async (request, reply) => {
     void reply.headers(headers);
-    // What the page itself is made of has no data in it.
-    const isData = request.url.startsWith("/api/") && !request.url.startsWith(ENTER);
+    const isOpen = OPEN_ROUTES.has(request.routeOptions.url ?? "");
     const refusal =
-      foreignRequest(request.raw, gate) ?? (isData ? await gate.refusal(request.raw) : undefined);
+      foreignRequest(request.raw, gate) ?? (isOpen ? undefined : await gate.refusal(request.raw));
     if (refusal !== undefined) return reply.code(refusal.status).send({ error: refusal.error });
   });
   server.setErrorHandler((error, _request, reply) => {

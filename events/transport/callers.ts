@@ -3,10 +3,12 @@ import type { FastifyInstance, FastifyReply } from "fastify";
 /** Whether the holder of a token may ask: a token that counts for nothing, one of somebody else, or nobody can say now. */
 export type Verify = (token: string) => Promise<"allowed" | "refused" | "otherUser" | "unavailable">;
 
-/** Answers every POST whose sender may not ask. `verify` undefined: whoever reaches the server may; for loopback only. */
+const PROBES: ReadonlySet<string> = new Set(["/healthz", "/readyz"]);
+
+/** Requires a verified token for every route except the probes. Without `verify` all routes are open, which is for loopback only. */
 export function admitCallers(server: FastifyInstance, verify: Verify | undefined): void {
   server.addHook("onRequest", async (request, reply) => {
-    if (request.method !== "POST" || verify === undefined) return;
+    if (verify === undefined || PROBES.has(request.routeOptions.url ?? "")) return;
     const [, token] = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? "") ?? [];
     const verdict = token === undefined ? "refused" : await verify(token);
     if (verdict === "unavailable") return later(reply, "who asks cannot be verified now");
