@@ -1,7 +1,7 @@
-import { parseDocument } from "yaml";
+import { parseDocument, stringify } from "yaml";
 import * as z from "zod";
 import type { KubeReader } from "#platform/kube/client.ts";
-import { KubeconfigError, parseKubeconfig } from "#platform/kube/kubeconfig.ts";
+import { currentContextOnly, KubeconfigError, parseKubeconfig } from "#platform/kube/kubeconfig.ts";
 import { clusters, secrets } from "#platform/kube/resources.ts";
 import { tokenTimes } from "#platform/kube/token-times.ts";
 import { factsOf, readCertificate } from "#platform/x509/certificate.ts";
@@ -16,7 +16,7 @@ const DAY_MS = 24 * 60 * 60_000;
 const WARNING_DAYS = 30;
 
 /**
- * The kubeconfig that Cluster API keeps of a workload cluster.
+ * The kubeconfig that Cluster API keeps of a workload cluster, reduced to its current context: a team may have added anything to the Secret.
  *
  * @throws Error that says what is missing, and KubeconfigError; none tells any of its content.
  */
@@ -39,12 +39,12 @@ export async function clusterKubeconfig(
   if (value === undefined) throw new Error(`Secret ${namespace}/${secret} has no key value`);
   const text = decodeText(Buffer.from(value, "base64"));
   try {
-    parseKubeconfig(text, "workload");
+    // kubectl reads YAML 1.1, where `no` needs quotes.
+    return stringify(currentContextOnly(text), { lineWidth: 0, version: "1.1" });
   } catch (error) {
     if (!(error instanceof KubeconfigError)) throw error;
     throw new Error(`Secret ${namespace}/${secret}: ${error.message}`, { cause: error });
   }
-  return text;
 }
 
 /** The kubeconfig with another address of the API server; the certificate it shows is still checked. */

@@ -1,7 +1,12 @@
+import { isDeepStrictEqual } from "node:util";
 import { isSeq, parseDocument } from "yaml";
 import * as z from "zod";
 
 const namedSchema = z.array(z.looseObject({ name: z.string() })).nullish();
+const contextSchema = z.looseObject({
+  name: z.string(),
+  context: z.looseObject({ cluster: z.string().optional(), user: z.string().optional() }).nullish(),
+});
 const clusterSchema = z.looseObject({
   name: z.string(),
   cluster: z
@@ -10,7 +15,7 @@ const clusterSchema = z.looseObject({
 });
 const kubeconfigSchema = z.looseObject({
   "current-context": z.string().optional(),
-  contexts: namedSchema,
+  contexts: z.array(contextSchema).nullish(),
   clusters: z.array(clusterSchema).nullish(),
   users: namedSchema,
 });
@@ -30,7 +35,7 @@ export function contextsIn(text: string): readonly string[] | undefined {
  * A kubeconfig with the clusters, users and contexts of another. What else is in it stays as it is written, comments included, and so does the current
  * context if there is one.
  *
- * @throws Error when a cluster of the same name is another one.
+ * @throws Error when a cluster of the same name is another one, or when another context would change.
  */
 export function merged(text: string, added: string, path: string): string {
   const [there, more] = [readConfig(text), readConfig(added)];
@@ -42,6 +47,7 @@ export function merged(text: string, added: string, path: string): string {
       `"${cluster.name}" in ${path} is another cluster, at ${known.cluster?.server ?? "no address"}; if it is gone: kubectl --kubeconfig ${path} config delete-cluster ${cluster.name}; else choose another file`,
     );
   }
+  protectOtherContexts(there, more, path);
   const document = parseDocument(text, { prettyErrors: false, logLevel: "silent" });
   for (const key of ["clusters", "users", "contexts"] as const) {
     if (!isSeq(document.get(key))) document.set(key, document.createNode([]));
@@ -55,12 +61,36 @@ export function merged(text: string, added: string, path: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
+/** An added context may only update itself: it redirects no context, and changes no entry that another context uses. */
+function protectOtherContexts(there: Kubeconfig, more: Kubeconfig, path: string): void {
+  const fix = (context: string) =>
+    `choose another file, or remove it: kubectl --kubeconfig ${path} config delete-context ${context}`;
+  for (const { name, context } of there.contexts ?? []) {
+    const successor = more.contexts?.find((each) => each.name === name);
+    if (successor !== undefined) {
+      if (successor.context?.cluster === context?.cluster) continue;
+      throw new Error(`context "${name}" in ${path} leads to cluster "${context?.cluster}"; ${fix(name)}`);
+    }
+    for (const [kind, key] of [
+      ["cluster", "clusters"],
+      ["user", "users"],
+    ] as const) {
+      const [known, added] = [there, more].map((config) =>
+        config[key]?.find((entry) => entry.name === context?.[kind]),
+      );
+      if (added !== undefined && !isDeepStrictEqual(known, added))
+        throw new Error(`${kind} "${added.name}" in ${path} is used by context "${name}"; ${fix(name)}`);
+    }
+  }
+}
+
 /** One that moved to another address keeps its authority, and one whose authority was renewed its address. */
 function isSame(
   { cluster: a }: z.infer<typeof clusterSchema>,
   { cluster: b }: z.infer<typeof clusterSchema>,
 ) {
-  return a?.server === b?.server || a?.["certificate-authority-data"] === b?.["certificate-authority-data"];
+  const authority = a?.["certificate-authority-data"] ?? "";
+  return a?.server === b?.server || (authority !== "" && authority === b?.["certificate-authority-data"]);
 }
 
 function readConfig(text: string): Kubeconfig | undefined {

@@ -82,6 +82,27 @@ export function parseKubeconfig(kubeconfig: string, connection: string, chosen?:
   return { connection, ...clusterPart(cluster.name, cluster.cluster), ...userPart(user.name, user.user) };
 }
 
+/**
+ * A kubeconfig document with only the current context, its cluster and its user, and only the fields that {@link parseKubeconfig} checks.
+ *
+ * @throws KubeconfigError
+ */
+export function currentContextOnly(kubeconfig: string) {
+  parseKubeconfig(kubeconfig, "");
+  const config = readYaml(kubeconfig);
+  const { name, ...context } = chooseContext(config);
+  const { cluster } = findCluster(config, name, context.cluster);
+  const { user } = findUser(config, name, context.user);
+  return {
+    apiVersion: "v1",
+    kind: "Config",
+    "current-context": name,
+    clusters: [{ name: context.cluster, cluster: z.object(clusterSchema.shape).parse(cluster) }],
+    contexts: [{ name, context }],
+    users: [{ name: context.user, user: z.object(userSchema.shape).parse(user) }],
+  };
+}
+
 /** What a person has chosen with a context, besides the cluster. */
 export interface ContextChoice {
   /** What people call themselves; who they are, the API server knows. */

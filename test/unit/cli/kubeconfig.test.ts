@@ -55,7 +55,7 @@ test("a cluster's kubeconfig is that of its Secret; without one it is said what 
       data: { value: Buffer.from(value).toString("base64") },
     });
   secret(kubeconfig("shop"));
-  expect(await clusterKubeconfig(api, at)).toBe(kubeconfig("shop"));
+  expect(parse(await clusterKubeconfig(api, at))).toEqual(parse(kubeconfig("shop")));
   secret("password: hunter2\n\tx");
   await expect(clusterKubeconfig(api, at)).rejects.toThrow(/^(?!.*hunter2).*shop-kubeconfig: kubeconfig/);
 });
@@ -114,4 +114,65 @@ test("another cluster of the same name is never overwritten, nor is a file that 
   await rm(path);
   await mkdir(path);
   await expect(writeKubeconfigFile(path, kubeconfig("shop"), { merge: false })).rejects.toThrow(/EISDIR/);
+});
+
+/** What `capfn kubeconfig shop` reads from a Secret with this content. */
+function fromSecret(value: string): Promise<string> {
+  const api = new FakeApi("management", { requests: [], faultAt: () => undefined });
+  const metadata = { namespace: "team-a", name: "shop-kubeconfig" };
+  api.put({ apiVersion: "v1", kind: secrets.kind, metadata, data: { value: btoa(value) } });
+  return clusterKubeconfig(api, { namespace: "team-a", name: "shop" });
+}
+
+test("only the current context of the Secret is handed out, with only the fields that were checked", async () => {
+  const text = await fromSecret(`current-context: shop
+clusters:
+  - { name: shop, cluster: { server: "https://shop.invalid", extensions: [{ name: x }] } }
+  - { name: mgmt, cluster: { server: "https://other.invalid" } }
+contexts:
+  - { name: shop, context: { cluster: shop, user: shop-admin, namespace: "no" } }
+  - { name: mgmt, context: { cluster: shop, user: kubernetes-admin } }
+users:
+  - { name: shop-admin, user: { token: dummy, "<<": { exec: { command: helper } } } }
+  - { name: shop-admin, user: { exec: { command: helper } } }
+  - { name: kubernetes-admin, user: { exec: { command: helper } } }
+`);
+  // kubectl reads YAML 1.1.
+  expect(parse(text, { version: "1.1" })).toEqual({
+    apiVersion: "v1",
+    kind: "Config",
+    "current-context": "shop",
+    clusters: [{ name: "shop", cluster: { server: "https://shop.invalid" } }],
+    contexts: [{ name: "shop", context: { cluster: "shop", user: "shop-admin", namespace: "no" } }],
+    users: [{ name: "shop-admin", user: { token: "dummy" } }],
+  });
+});
+
+const simple = (context: string, cluster: string, server: string, user: string): string =>
+  `current-context: ${context}
+clusters: [{ name: ${cluster}, cluster: { server: "https://${server}.invalid" } }]
+contexts: [{ name: ${context}, context: { cluster: ${cluster}, user: ${user} } }]
+users: [{ name: ${user}, user: { token: token-for-${server} } }]
+`;
+
+test.each([
+  ["user", simple("shop", "shop", "shop", "admin"), /user "admin" .* is used by context "mgmt"/],
+  ["context", simple("mgmt", "shop", "shop", "shop"), /context "mgmt" .* leads to cluster "mgmt"/],
+  ["cluster, when neither has an authority", simple("mgmt", "mgmt", "shop", "admin"), /is another cluster/],
+  [
+    "cluster settings",
+    simple("shop", "mgmt", "mgmt", "shop").replace("server:", 'proxy-url: "http://shop.invalid", server:'),
+    /cluster "mgmt" .* is used by context "mgmt"/,
+  ],
+])("--merge does not replace another context's %s", async (_, added, message) => {
+  const own = simple("mgmt", "mgmt", "mgmt", "admin");
+  await writeFile(path, own);
+  await expect(writeKubeconfigFile(path, added, { merge: true })).rejects.toThrow(message);
+  expect(await readFile(path, "utf8")).toBe(own);
+});
+
+test("--merge renews the credentials of the same context", async () => {
+  await writeFile(path, simple("shop", "shop", "shop", "admin").replace("token-for-shop", "expired"));
+  await writeKubeconfigFile(path, simple("shop", "shop", "shop", "admin"), { merge: true });
+  expect(parseKubeconfig(await readFile(path, "utf8"), "workload").token).toBe("token-for-shop");
 });
