@@ -39,12 +39,13 @@ export async function collect(client: KubeClient, options: CollectOptions): Prom
     files.push({ file, type, objects, restore: !installs });
   }
   const found = files.flatMap(({ objects }) => objects);
-  const identities = await readIdentities(client, found);
-  const named = await namedSecrets(client, { objects: found, identities: identities.all }, namespace);
+  const { reader, foreign } = confinedTo(namespace, client);
+  const identities = await readIdentities(reader, found);
+  const named = await namedSecrets(reader, { objects: found, identities: identities.all }, namespace);
   if (withSecrets)
     for (const [file, objects] of Object.entries(named))
       files.push({ file, type: secrets, objects, restore: true });
-  const maps = await namedConfigMaps(client, found, namespace);
+  const maps = await namedConfigMaps(reader, found, namespace);
   const kept = withSecrets ? [...maps.open, ...maps.withCredentials] : maps.open;
   files.push({ file: "addon-configmaps.yaml", type: configMaps, objects: kept, restore: true });
   files.push(await namespacesOf(client, files));
@@ -53,13 +54,30 @@ export async function collect(client: KubeClient, options: CollectOptions): Prom
   return {
     files: [...files, ...pools.files],
     leftOut: [
-      ...identities.absent.map((place) => `identity Secret ${place}: it does not exist`),
+      ...[...foreign].map((what) => `${what}: it is in another namespace; a backup without -n includes it`),
+      ...identities.absent
+        .filter((place) => !foreign.has(`${secrets.kind} ${place}`))
+        .map((place) => `identity Secret ${place}: it does not exist`),
       ...secretMaps.map(
         (map) => `${shownName(configMaps, map)}: the credentials of a cloud provider are in it`,
       ),
       ...pools.leftOut,
     ],
   };
+}
+
+/** A reader that gets nothing from other namespaces, and records what it was asked for. The backup has an administrator's permissions, but a team writes the references. */
+function confinedTo(namespace: string | undefined, client: KubeClient) {
+  const foreign = new Set<string>();
+  const reader: Pick<KubeClient, "get" | "list"> = {
+    list: (...args) => client.list(...args),
+    get: async (type, at) => {
+      if (namespace === undefined || at.namespace === namespace) return client.get(type, at);
+      foreign.add(`${type.kind} ${at.namespace ?? ""}/${at.name}`);
+      return undefined;
+    },
+  };
+  return { reader, foreign };
 }
 
 /** The namespaces the objects are in, for their labels: a restore creates those that are missing. */

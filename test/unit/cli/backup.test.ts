@@ -70,13 +70,13 @@ function stage({ kubeconfig = usable }: { kubeconfig?: string | undefined } = {}
   return management;
 }
 
-async function collected(management: FakeApi, withSecrets: boolean) {
+async function collected(management: FakeApi, withSecrets: boolean, namespace?: string) {
   const harvester = new FakeApi("harvester", { requests: [], faultAt: () => undefined });
   harvester.put(objectOf(ipPools, "vms", { metadata: { namespace: undefined } }));
   const client = management as unknown as KubeClient;
   const connections = harvesterConnections(client, () => harvester as unknown as KubeClient);
   const { files, leftOut } = await collect(client, {
-    namespace: undefined,
+    namespace,
     withSecrets,
     harvester: (identity) => connections.harvester(identity),
   });
@@ -187,6 +187,21 @@ test("the identity of an LXCCluster is saved with its original and its administr
     "infra/incus",
   ]);
   expect(leftOut).toEqual([]);
+});
+
+test("a backup of one namespace leaves out, and names, what its objects refer to in other namespaces", async () => {
+  const management = stage();
+  const original = objectOf(secrets, "incus", { metadata: { namespace: "infra", uid: "original" } });
+  for (const object of [onIncus, borrowing, objectOf(secrets, "incus"), original]) management.put(object);
+  const { names, leftOut } = await collected(management, true, "demo");
+  expect(names["identity-secrets.yaml"]).toEqual(["demo/incus", "demo/two"]);
+  expect(names["addon-configmaps.yaml"]).toEqual(["demo/calico-addon", "demo/cloud-config"]);
+  expect(Object.keys(names)).not.toContain("harvester-ippools.fleet.one.yaml");
+  expect(leftOut.toSorted()).toEqual(
+    ["ConfigMap addons/manifests", "Secret fleet/one", "Secret infra/incus"].map(
+      (what) => `${what}: it is in another namespace; a backup without -n includes it`,
+    ),
+  );
 });
 
 test("an identity Secret that does not exist is named as left out", async () => {
