@@ -1,7 +1,9 @@
+import { oneLine } from "#platform/printable.ts";
+
 /** Columns of text, as wide as their longest cell; columns without any cell are left out. */
 export function renderTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const used = header.map((_, column) => rows.some((row) => (row[column] ?? "") !== ""));
-  const lines = [header, ...rows].map((row) => row.filter((_, column) => used[column] === true));
+  const lines = [header, ...rows].map((row) => row.filter((_, column) => used[column] === true).map(oneLine));
   const widths = (lines[0] ?? []).map((_, column) =>
     Math.max(...lines.map((line) => (line[column] ?? "").length)),
   );

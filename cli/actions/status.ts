@@ -43,7 +43,7 @@ async function keepShowing(
 ): Promise<void> {
   const { clock } = terminal;
   const isRedrawn = terminal.interactive && (flags.output ?? "wide") === "wide";
-  const before = isRedrawn ? CLEAR : flags.output === "yaml" ? "---\n" : "";
+  const before = flags.output === "yaml" ? "---\n" : "";
   const ending = new AbortController();
   void terminal.ended().then(() => ending.abort());
   let news = Promise.withResolvers<void>();
@@ -58,13 +58,10 @@ async function keepShowing(
     const text = textOf(report, flags, terminal);
     // On a screen that is redrawn times may grow; a log is for changes.
     const seen = isRedrawn || flags.output === "name" ? text : JSON.stringify(report);
-    if (seen !== shown && text !== "") terminal.print(`${before}${text}`);
+    if (seen !== shown && text !== "") terminal.print(`${before}${text}`, { clearsScreen: isRedrawn });
     shown = seen;
   }
 }
-
-/** Takes the cursor home and empties the screen. */
-const CLEAR = "\u001B[H\u001B[2J";
 
 function reportOn(fleet: Fleet, { clock }: Terminal): StatusReport {
   const parked = [...fleet].flatMap(([type, objects]) =>

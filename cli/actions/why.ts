@@ -17,6 +17,7 @@ import { configMapLedger } from "#events/sources/config-map-ledger.ts";
 import { findCondition } from "#platform/cluster-api/conditions.ts";
 import type { KubeObject } from "#platform/kube/resource.ts";
 import { createLog } from "#platform/observability/log.ts";
+import { oneLine } from "#platform/printable.ts";
 
 const READY = "Ready";
 /** How long the answer of a hub waits for the management cluster, ms. */
@@ -42,7 +43,7 @@ export async function why(object: NamedObject, flags: WhyFlags, terminal: Termin
   const entries = found.map((each) => ({ ...each, ready }));
   const table = renderExplanations(found, flags.output === "wide");
   terminal.print(
-    asData(entries, flags) ?? (ready === undefined ? table : `${readyWords(ready)}\n\n${table}`),
+    asData(entries, flags) ?? (ready === undefined ? table : `${oneLine(readyWords(ready))}\n\n${table}`),
   );
 }
 

@@ -1,3 +1,5 @@
+import { oneLine } from "#platform/printable.ts";
+
 /** Where something is looked at. */
 export type Side = "management" | "harvester" | "incus" | "workload";
 
@@ -55,5 +57,5 @@ export function renderFindings(findings: readonly Finding[]): string {
 
 function renderFinding({ state, what, message, fix }: Finding): string[] {
   const said = message === "" ? what : `${what}: ${message}`;
-  return [`  ${marks[state]}  ${said}`, ...fix.map((line) => `             ${line}`.trimEnd())];
+  return [`  ${marks[state]}  ${said}`, ...fix.map((line) => `             ${line}`.trimEnd())].map(oneLine);
 }

@@ -1,23 +1,21 @@
 import type { HubEvent } from "#events/hub/observer.ts";
-import type { Terminal } from "#platform/terminal.ts";
+import type { Style, Terminal } from "#platform/terminal.ts";
 
 export type ProgressLines = ReturnType<typeof progressLines>;
 
 /** Lines a person likes to watch: headlines, what takes long, and each machine's steps with the time since the start. */
 export function progressLines(terminal: Terminal) {
   const startedAt = terminal.clock.monotonic();
-  const paint = (code: number, text: string) =>
-    terminal.interactive ? `\u001B[${code}m${text}\u001B[0m` : text;
   const since = () => `${((terminal.clock.monotonic() - startedAt) / 1000).toFixed(1).padStart(6)} s`;
   return {
-    headline: (text: string) => terminal.say(paint(1, `\n${since()}  ${text}`)),
-    detail: (text: string) => terminal.say(paint(2, `${since()}    ${text}`)),
+    headline: (text: string) => terminal.say(`\n${since()}  ${text}`, "bold"),
+    detail: (text: string) => terminal.say(`${since()}    ${text}`, "dim"),
     machine: (name: string, what: string) =>
-      terminal.say(`${since()}    ${name.padEnd(28)} ${colourOf(what, paint)}`),
+      terminal.say(`${since()}    ${name.padEnd(28)} ${what}`, styleOf(what)),
     /** What the demo does in the user's place. */
-    action: (text: string) => terminal.say(`${since()}  ${paint(36, `> ${text}`)}`),
+    action: (text: string) => terminal.say(`${since()}  > ${text}`, "cyan"),
     step: (step: Step) => terminal.say(`${since()}    ${stepLine(step)}`),
-    result: (text: string) => terminal.say(`${since()}  ${paint(32, `= ${text}`)}`),
+    result: (text: string) => terminal.say(`${since()}  = ${text}`, "green"),
   };
 }
 
@@ -36,8 +34,7 @@ function stepLine({ cause, function: name, subject, outcome, reason, durationMs 
   return columns.join(" ");
 }
 
-function colourOf(what: string, paint: (code: number, text: string) => string): string {
-  if (what === "provisioned" || what === "Node initialised") return paint(32, what);
-  if (what === "gone" || what === "deleting") return paint(33, what);
-  return what;
+function styleOf(what: string): Style | undefined {
+  if (what === "provisioned" || what === "Node initialised") return "green";
+  return what === "gone" || what === "deleting" ? "yellow" : undefined;
 }

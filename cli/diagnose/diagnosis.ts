@@ -1,6 +1,7 @@
 import type { Standing } from "#cli/machine-standing.ts";
 import { renderTable } from "#cli/table.ts";
 import type { GuestBoot } from "#functions/cluster-api/diagnosis/boot-look.ts";
+import { oneLine } from "#platform/printable.ts";
 
 /** Which machine is looked into, and until when. */
 export interface Asked {
@@ -25,5 +26,5 @@ export function renderDiagnosis({ conclusion, findings: { guest }, rows }: Diagn
     : ["guest", "not asked", guest.why];
   const table = renderTable(["WHAT", "STATE", "DETAILS"], [...rows, ofGuest]);
   const log = guest.asked && guest.log.length > 0 ? ["", ...guest.log.map((line) => `  ${line}`)] : [];
-  return [`${conclusion.reason}: ${conclusion.message}`, "", table, ...log].join("\n");
+  return [oneLine(`${conclusion.reason}: ${conclusion.message}`), "", table, ...log].join("\n");
 }

@@ -1,5 +1,6 @@
 import type { ClusterStatus, Trouble } from "#cli/status/cluster-status.ts";
 import { renderTable } from "#cli/table.ts";
+import { oneLine } from "#platform/printable.ts";
 
 /** What `capfn status` knows, as `-o json` prints it. */
 export interface StatusReport {
@@ -70,7 +71,9 @@ function renderTrouble(
     `${who}${Number.isNaN(age) ? "" : `, for ${ageText(age)}`}: ${message === "" ? reason : message}`,
     `  ${next}`,
     ...(wide ? objects.map((object) => `    ${object}`) : []),
-  ].join("\n");
+  ]
+    .map(oneLine)
+    .join("\n");
 }
 
 const MINUTE = 60_000;
