@@ -1,3 +1,4 @@
+import { checkDepth, type Spend, workBudget } from "#platform/go-template/limits.ts";
 import {
   builtins,
   fieldOf,
@@ -10,6 +11,8 @@ import {
 export class Scope {
   readonly dot: Value;
   readonly functions: Readonly<Record<string, TemplateFunction>>;
+  /** Shared by all scopes of one rendering. */
+  readonly spend: Spend;
   readonly #around: Scope | undefined;
   readonly #variables = new Map<string, Value>();
 
@@ -17,6 +20,7 @@ export class Scope {
     this.dot = dot;
     this.#around = from instanceof Scope ? from : undefined;
     this.functions = from instanceof Scope ? from.functions : { ...builtins, ...from };
+    this.spend = this.#around?.spend ?? workBudget();
     if (this.#around === undefined) this.declare("$", dot);
   }
 
@@ -43,12 +47,15 @@ const TOKEN = /\s+|"(?:[^"\\]|\\.)*"|`[^`]*`|:=|[()|=,]|\$?[\w.]+|\$|-?\d+/gy;
 export function tokensOf(action: string): string[] {
   const tokens: string[] = [];
   let at = 0;
+  let depth = 0;
   while (at < action.length) {
     TOKEN.lastIndex = at;
     const token = TOKEN.exec(action)?.[0];
     if (token === undefined)
       throw new TemplateError(`{{ ${action} }} cannot be read from "${action.slice(at)}" on`);
     if (token.trim() !== "") tokens.push(token);
+    if (token === "(") checkDepth((depth += 1));
+    if (token === ")") depth = Math.max(0, depth - 1);
     at += token.length;
   }
   return tokens;
@@ -78,6 +85,7 @@ function commandOf(tokens: string[], scope: Scope, piped: readonly Value[]): Val
   }
   const act = Object.hasOwn(scope.functions, called) ? scope.functions[called] : undefined;
   if (act === undefined) throw new TemplateError(`there is no function ${called}`);
+  for (const value of values) scope.spend(typeof value === "string" ? value.length : 0);
   return act(...values);
 }
 
@@ -88,7 +96,7 @@ function operandOf(tokens: string[], scope: Scope): Value {
     if (tokens.shift() !== ")") throw new TemplateError("a bracket is not closed");
     return value;
   }
-  if (token.startsWith('"')) return String(JSON.parse(token));
+  if (token.startsWith('"')) return unquoted(token);
   if (token.startsWith("`")) return token.slice(1, -1);
   if (/^-?\d+$/.test(token)) return Number(token);
   if (token === "true" || token === "false") return token === "true";
@@ -96,4 +104,12 @@ function operandOf(tokens: string[], scope: Scope): Value {
   const [name = "", ...fields] = token.split(".");
   const from = name === "" ? scope.dot : scope.read(name);
   return fields.filter((field) => field !== "").reduce(fieldOf, from);
+}
+
+function unquoted(token: string): string {
+  try {
+    return String(JSON.parse(token));
+  } catch {
+    throw new TemplateError(`${token} has an unsupported escape or a line break; use backquotes`);
+  }
 }

@@ -1,4 +1,5 @@
 import { pipelineOf, Scope, tokensOf } from "#platform/go-template/expression.ts";
+import { checkDepth, checkLength } from "#platform/go-template/limits.ts";
 import {
   entriesOf,
   isTrue,
@@ -24,15 +25,16 @@ interface Block {
  * Renders a template in the language of Go's text/template, as far as configuration files need it: fields, variables, `if`, `with`, `range`, pipelines,
  * functions; no templates within templates.
  *
- * @throws TemplateError
+ * @throws TemplateError also past the limits of length, nesting and work
  */
 export function renderGoTemplate(
   template: string,
   data: Value,
   functions: Readonly<Record<string, TemplateFunction>> = {},
 ): string {
+  checkLength(template);
   const pieces = piecesOf(template);
-  const parts = partsOf(pieces);
+  const parts = partsOf(pieces, 0);
   if (pieces.length > 0) throw new TemplateError("there is an {{ end }} too many");
   return written(parts, new Scope(data, functions));
 }
@@ -49,7 +51,9 @@ function piecesOf(template: string): Piece[] {
     const begun = isTrimmed ? text.trimStart() : text;
     pieces.push({ text: trimEnd ? begun.trimEnd() : begun });
   };
-  for (const found of template.matchAll(/\{\{(-(?=\s))?(.*?)((?<=\s)-)?\}\}/gs)) {
+  // Past the last `}}`, the search would scan to the end once for every `{{`.
+  const searched = template.slice(0, template.lastIndexOf("}}") + 2);
+  for (const found of searched.matchAll(/\{\{(-(?=\s))?(.*?)((?<=\s)-)?\}\}/gs)) {
     const [all, before, action = "", after] = found;
     add(found.index, before !== undefined);
     if (!/^\s*\/\*.*\*\/\s*$/s.test(action)) pieces.push({ tokens: tokensOf(action) });
@@ -61,7 +65,7 @@ function piecesOf(template: string): Piece[] {
 }
 
 /** Parts up to the `else` or `end` that belongs to what is around them; takes their pieces off the list. */
-function partsOf(pieces: Piece[]): Part[] {
+function partsOf(pieces: Piece[], depth: number): Part[] {
   const parts: Part[] = [];
   for (let piece = pieces[0]; piece !== undefined; piece = pieces[0]) {
     if ("text" in piece) parts.push({ kind: "text", text: piece.text });
@@ -70,7 +74,7 @@ function partsOf(pieces: Piece[]): Part[] {
       if (word === "else" || word === "end") return parts;
       if (word === "if" || word === "with" || word === "range") {
         pieces.shift();
-        parts.push(blockOf(word, tokens, pieces));
+        parts.push(blockOf(word, tokens, pieces, depth + 1));
         continue;
       }
       parts.push({ kind: "action", tokens: piece.tokens });
@@ -80,16 +84,17 @@ function partsOf(pieces: Piece[]): Part[] {
   return parts;
 }
 
-function blockOf(kind: Block["kind"], tokens: readonly string[], pieces: Piece[]): Block {
-  const body = partsOf(pieces);
+function blockOf(kind: Block["kind"], tokens: readonly string[], pieces: Piece[], depth: number): Block {
+  checkDepth(depth);
+  const body = partsOf(pieces, depth);
   const ending = pieces.shift();
   if (ending === undefined || "text" in ending) throw new TemplateError(`{{ ${kind} }} has no {{ end }}`);
   const [word, next, ...more] = ending.tokens;
   if (word === "end") return { kind, tokens, body, otherwise: [] };
   // `else if` shares the end of what it belongs to.
   if (next === "if" || next === "with")
-    return { kind, tokens, body, otherwise: [blockOf(next, more, pieces)] };
-  const otherwise = partsOf(pieces);
+    return { kind, tokens, body, otherwise: [blockOf(next, more, pieces, depth + 1)] };
+  const otherwise = partsOf(pieces, depth);
   if (pieces.shift() === undefined) throw new TemplateError(`{{ ${kind} }} has no {{ end }}`);
   return { kind, tokens, body, otherwise };
 }
@@ -99,10 +104,15 @@ function written(parts: readonly Part[], scope: Scope): string {
 }
 
 function partText(part: Part, scope: Scope): string {
+  scope.spend(part.kind === "text" ? part.text.length : part.tokens.join("").length);
   if (part.kind === "text") return part.text;
   if (part.kind === "action") {
     const { names, sign, value } = declared(part.tokens, scope);
-    if (names[0] === undefined) return textOf(value);
+    if (names[0] === undefined) {
+      const text = textOf(value);
+      scope.spend(text.length);
+      return text;
+    }
     if (sign === "=") scope.assign(names[0], value);
     else scope.declare(names[0], value);
     return "";

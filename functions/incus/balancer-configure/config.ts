@@ -22,29 +22,37 @@ export type BalancerView = View<LxcClusterBody, BalancerScope>;
 /** What haproxy is to read, or why there is no such text. */
 type Wanted = { readonly content: string } | { readonly problem: string };
 
-/**
- * haproxy's configuration for the control plane as it is; undefined while there is no load balancer of ours, or nothing to put behind it. The same machines
- * give the same text.
- */
-export function balancerConfig({ object: own, related }: BalancerView): Wanted | undefined {
+/** Everything that haproxy's configuration is made of; undefined while there is no load balancer of ours, or no backend. Cheap enough for a predicate. */
+export function haproxySettings({ object: own, related }: BalancerView) {
   const { cluster, balancer } = related;
   if (!hasInstance(own) || balancer?.state !== "Running" || !isOwnBalancer(balancer, own, cluster))
     return undefined;
-  const isIpv6 = speaksIpv6(cluster);
   const backends = backendsOf(own, related);
   if (backends.length === 0) return undefined;
-  const ports = { port: frontPort(own), backendPort: BACKEND_PORT };
   const { customHAProxyConfigTemplate: template = "", disableHealthzCheck } = haproxyOf(own) ?? {};
+  return {
+    template,
+    backends,
+    port: frontPort(own),
+    backendPort: BACKEND_PORT,
+    isIpv6: speaksIpv6(cluster),
+    isOci: isOci(own),
+    hasHealthz: disableHealthzCheck !== true,
+  };
+}
+
+/** Renders {@link haproxySettings}; the same settings give the same text. Only the step calls it, because a user wrote the template. */
+export function balancerConfig(view: BalancerView): Wanted | undefined {
+  const settings = haproxySettings(view);
+  if (settings === undefined) return undefined;
   try {
     const text =
-      template === ""
-        ? defaultConfig({ ...ports, backends, hasHealthz: disableHealthzCheck !== true, isOci: isOci(own) })
-        : customConfig(template, { ...ports, backends, isIpv6 });
-    const pidFile = isOci(own) ? `global\n  pidfile ${ociHaproxy.pidFile}\n` : "";
-    return { content: `${MARK} for ${balancerName(own)}.\n${pidFile}${text}` };
+      settings.template === "" ? defaultConfig(settings) : customConfig(settings.template, settings);
+    const pidFile = settings.isOci ? `global\n  pidfile ${ociHaproxy.pidFile}\n` : "";
+    return { content: `${MARK} for ${balancerName(view.object)}.\n${pidFile}${text}` };
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
-    const kind = isOci(own) ? "oci" : "lxc";
+    const kind = settings.isOci ? "oci" : "lxc";
     return { problem: `spec.loadBalancer.${kind}.customHAProxyConfigTemplate: ${error.message}` };
   }
 }
@@ -94,7 +102,7 @@ export function isInUse(present: string, wanted: string): boolean {
 
 /** Names and addresses of the machines behind a load balancer, out of its configuration. */
 function serversIn(config: string): string {
-  return [...config.matchAll(/^\s*server\s+(\S+)\s+(\S+)/gm)]
+  return [...config.matchAll(/^[ \t]*server\s+(\S+)\s+(\S+)/gm)]
     .map(([, name, address]) => `${name ?? ""} ${address ?? ""}`)
     .toSorted()
     .join("\n");

@@ -2,7 +2,7 @@ import { lxcClusterConditions } from "#api/lxc-condition-names.ts";
 import { lookAtAnnotation } from "#api/names.ts";
 import { defineFunction } from "#functions/contract/define.ts";
 import { configureBalancer } from "#functions/incus/balancer-configure/handler.ts";
-import { balancerConfig, ovnBackends } from "#functions/incus/balancer-configure/config.ts";
+import { haproxySettings, ovnBackends } from "#functions/incus/balancer-configure/config.ts";
 import { balancerScope } from "#functions/incus/balancer.ts";
 import { isIdle } from "#functions/lifecycle/owner-cluster.ts";
 import { lxcClusterView } from "#platform/cluster-api/lxc-cluster.ts";
@@ -22,11 +22,11 @@ export const balancerConfigure = defineFunction({
   related: balancerScope("controlPlaneOf", { optional: false }),
   // Always while there is one: what it has is remembered as done, and read again when that is forgotten.
   needs: (view) =>
-    !isIdle(view.object, view.related.cluster) && (balancerConfig(view) ?? ovnBackends(view)) !== undefined,
+    !isIdle(view.object, view.related.cluster) && (haproxySettings(view) ?? ovnBackends(view)) !== undefined,
   inputs: (view) => {
     const { balancer } = view.related;
     return {
-      config: balancerConfig(view) ?? ovnBackends(view),
+      config: haproxySettings(view) ?? ovnBackends(view),
       balancer: balancer && [balancer.meta.uid, balancer.startedAt],
       lookAt: view.object.metadata.annotations[lookAtAnnotation],
     };
