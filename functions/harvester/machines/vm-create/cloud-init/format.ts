@@ -1,6 +1,7 @@
 import { parseAllDocuments, isMap, isScalar } from "yaml";
 import { listKeys } from "#functions/harvester/machines/vm-create/cloud-init/merge.ts";
 import { isMimeMessage } from "#functions/harvester/machines/vm-create/cloud-init/mime.ts";
+import { isSmallEnoughToParse } from "#functions/harvester/machines/vm-create/cloud-init/parse-limit.ts";
 
 /** What bootstrap data is, and so what may be done with it. */
 export type BootstrapFormat =
@@ -28,12 +29,14 @@ const prefixes: readonly (readonly [string, BootstrapFormat])[] = [
   ["#!", { kind: "part", contentType: "text/x-shellscript" }],
 ];
 
-/** Tells the format by the content, as cloud-init does. */
+/** Tells the format by the content, as cloud-init does. Cloud-config that is too large to parse counts as a part. */
 export function formatOf(text: string): BootstrapFormat {
   if (text.trim() === "") return { kind: "malformed", problem: "it is empty" };
   const start = text.trimStart();
   if (/^##\s*template:\s*jinja/i.test(start)) return templateFormat(start);
   const known = prefixes.find(([prefix]) => start.toLowerCase().startsWith(prefix));
+  if (known?.[1].kind === "cloudConfig" && !isSmallEnoughToParse(text))
+    return { kind: "part", contentType: "text/cloud-config" };
   if (known !== undefined) return known[1];
   return isMimeMessage(text) ? { kind: "mime" } : headerless(text);
 }
@@ -42,7 +45,7 @@ export function formatOf(text: string): BootstrapFormat {
 function templateFormat(text: string): BootstrapFormat {
   const rest = text.slice(text.indexOf("\n") + 1);
   const isCloudConfig = /^#cloud-config\s*$/im.exec(rest)?.index === 0;
-  return isCloudConfig && !/\{[{%#]/.test(rest)
+  return isCloudConfig && !/\{[{%#]/.test(rest) && isSmallEnoughToParse(text)
     ? { kind: "cloudConfig", template: true }
     : { kind: "part", contentType: "text/jinja2" };
 }
@@ -52,6 +55,7 @@ function templateFormat(text: string): BootstrapFormat {
  * other map, or several, is the configuration of another system. The rest is nothing a machine could boot with.
  */
 function headerless(text: string): BootstrapFormat {
+  if (!isSmallEnoughToParse(text)) return { kind: "foreign" };
   const documents = parseAllDocuments(text, { schema: "failsafe", uniqueKeys: false, prettyErrors: false });
   if (!Array.isArray(documents)) return UNKNOWN;
   const maps = documents.map((document) => (document.errors.length === 0 ? document.contents : undefined));

@@ -1,6 +1,5 @@
 import {
   Document,
-  isAlias,
   isMap,
   isNode,
   isScalar,
@@ -100,9 +99,15 @@ export function writeCloudConfig(config: CloudConfig): string {
 function resolveAliases(document: Document.Parsed): string | undefined {
   let left = MOST_COPIED;
   let problem: string | undefined;
+  // `alias.resolve` would walk the document once for every alias.
+  const anchors = new Map<string, Node>();
   visit(document, {
+    Value: (_, node) => {
+      if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      delete node.anchor;
+    },
     Alias: (_, alias, path) => {
-      const target = alias.resolve(document);
+      const target = anchors.get(alias.source);
       if (target === undefined) problem = "an alias has no anchor before it";
       else if (path.includes(target)) problem = "an alias stands for what it is part of";
       else {
@@ -114,20 +119,15 @@ function resolveAliases(document: Document.Parsed): string | undefined {
       return visit.BREAK;
     },
   });
-  visit(document, {
-    Node: (_, node) => {
-      if (isNode(node) && !isAlias(node)) delete node.anchor;
-    },
-  });
   return problem;
 }
 
-/** Number of nodes below and including this one, or at least `enough`. */
+/** Number of nodes below and including this one, with 100 characters of text counted as one more; or at least `enough`. */
 function sizeOf(node: Node, enough: number): number {
   let size = 0;
   visit(node, {
-    Node: () => {
-      size += 1;
+    Node: (_, each) => {
+      size += 1 + (isScalar(each) ? String(each.value).length / 100 : 0);
       return size >= enough ? visit.BREAK : undefined;
     },
   });

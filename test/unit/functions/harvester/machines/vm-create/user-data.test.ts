@@ -263,3 +263,32 @@ describe("other formats", () => {
     expect(compose(talos)).toEqual({ userData: talos });
   });
 });
+
+describe("bootstrap data that is too large to parse", () => {
+  const items = `items:\n${"- a\n".repeat(25_000)}`;
+
+  it.each([
+    ["many items", `#cloud-config\n${items}`, "text/cloud-config"],
+    ["more than 1 MiB", `#cloud-config\na: "${"x".repeat(1 << 20)}"\n`, "text/cloud-config"],
+    ["a jinja header", `## template: jinja\n#cloud-config\n${items}`, "text/jinja2"],
+  ])("with %s is passed on unchanged, as a MIME part beside ours", (_, bootstrap, type) => {
+    const made = compose(gzipSync(bootstrap)) as { userData: Uint8Array };
+    const [, theirs = "", ours = ""] = gunzipSync(made.userData)
+      .toString()
+      .split(/^--capfn-\w+$/m);
+    const content = (part: string) => Buffer.from(part.split("\n\n")[1] ?? "", "base64").toString();
+    expect(theirs.slice(0, 100)).toContain(`Content-Type: ${type};`);
+    expect(content(theirs) === bootstrap).toBe(true);
+    expect(content(ours)).toContain(additions.publicKey);
+  });
+
+  it("without a header is passed on alone", () => {
+    const bootstrap = `runcmd: []\n${items}`;
+    expect(textOf(bootstrap) === bootstrap).toBe(true);
+  });
+
+  it("is rejected when aliases multiply a long text", () => {
+    const bootstrap = `#cloud-config\n{a: &a ${"x".repeat(100_000)}, b: [${"*a,".repeat(50)}]}\n`;
+    expect(Object.values(compose(bootstrap))[0]).toBe("its aliases expand to too much");
+  });
+});
