@@ -3,12 +3,12 @@ import type { FastifyInstance, FastifyReply } from "fastify";
 /** Whether the holder of a token may ask: a token that counts for nothing, one of somebody else, or nobody can say now. */
 export type Verify = (token: string) => Promise<"allowed" | "refused" | "otherUser" | "unavailable">;
 
-const PROBES: ReadonlySet<string> = new Set(["/healthz", "/readyz"]);
+const OPEN_ROUTES: ReadonlySet<string> = new Set(["/healthz", "/readyz", "/metrics"]);
 
-/** Requires a verified token for every route except the probes. Without `verify` all routes are open, which is for loopback only. */
+/** Requires a verified token for every route except probes and metrics. Without `verify` all routes are open, which is for loopback only. */
 export function admitCallers(server: FastifyInstance, verify: Verify | undefined): void {
   server.addHook("onRequest", async (request, reply) => {
-    if (verify === undefined || PROBES.has(request.routeOptions.url ?? "")) return;
+    if (verify === undefined || OPEN_ROUTES.has(request.routeOptions.url ?? "")) return;
     const [, token] = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? "") ?? [];
     const verdict = token === undefined ? "refused" : await verify(token);
     if (verdict === "unavailable") return later(reply, "who asks cannot be verified now");

@@ -12,7 +12,10 @@ import { triggerServer } from "#events/transport/trigger-server.ts";
 import { systemClock } from "#platform/process/clock.ts";
 
 const verify = () => Promise.resolve("refused");
-const probes = ["GET /healthz", "GET /readyz"];
+const probes = ["GET /healthz", "GET /metrics", "GET /readyz"];
+
+/** `capfn serve` adds this route to both of its servers. */
+const withMetrics = (server: FastifyInstance) => server.get("/metrics", () => "");
 
 /** Each server with only what its authentication needs, and the routes that it serves without credentials. */
 const servers: Record<string, { readonly create: () => FastifyInstance; readonly open: readonly string[] }> =
@@ -29,10 +32,10 @@ const servers: Record<string, { readonly create: () => FastifyInstance; readonly
       open: [],
     },
     function: {
-      create: () => functionServer({ functions: [], verify, version: "1" } as never),
+      create: () => withMetrics(functionServer({ functions: [], verify, version: "1" } as never)),
       open: probes,
     },
-    trigger: { create: () => triggerServer({ functions: [], verify } as never), open: probes },
+    trigger: { create: () => withMetrics(triggerServer({ functions: [], verify } as never)), open: probes },
     pull: { create: () => pullServer({ functions: [], rightsOf: verify } as never), open: [] },
   };
 
