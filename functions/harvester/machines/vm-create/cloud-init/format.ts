@@ -35,8 +35,7 @@ export function formatOf(text: string): BootstrapFormat {
   const start = text.trimStart();
   if (/^##\s*template:\s*jinja/i.test(start)) return templateFormat(start);
   const known = prefixes.find(([prefix]) => start.toLowerCase().startsWith(prefix));
-  if (known?.[1].kind === "cloudConfig" && !isSmallEnoughToParse(text))
-    return { kind: "part", contentType: "text/cloud-config" };
+  if (known?.[1].kind === "cloudConfig" && !isSmallEnoughToParse(text)) return UNPARSED;
   if (known !== undefined) return known[1];
   return isMimeMessage(text) ? { kind: "mime" } : headerless(text);
 }
@@ -55,7 +54,8 @@ function templateFormat(text: string): BootstrapFormat {
  * other map, or several, is the configuration of another system. The rest is nothing a machine could boot with.
  */
 function headerless(text: string): BootstrapFormat {
-  if (!isSmallEnoughToParse(text)) return { kind: "foreign" };
+  if (!isSmallEnoughToParse(text))
+    return new RegExp(`^(${listKeys.join("|")}):`, "m").test(text) ? UNPARSED : { kind: "foreign" };
   const documents = parseAllDocuments(text, { schema: "failsafe", uniqueKeys: false, prettyErrors: false });
   if (!Array.isArray(documents)) return UNKNOWN;
   const maps = documents.map((document) => (document.errors.length === 0 ? document.contents : undefined));
@@ -64,6 +64,8 @@ function headerless(text: string): BootstrapFormat {
   const isCloudConfig = maps.length === 1 && keys.some((key) => listKeys.includes(key));
   return isCloudConfig ? { kind: "cloudConfig", template: false } : { kind: "foreign" };
 }
+
+const UNPARSED: BootstrapFormat = { kind: "part", contentType: "text/cloud-config" };
 
 const UNKNOWN: BootstrapFormat = {
   kind: "malformed",

@@ -14,6 +14,7 @@ import {
   YAMLSeq,
   type Node,
 } from "yaml";
+import { isNestedTooDeeply } from "#functions/harvester/machines/vm-create/cloud-init/parse-limit.ts";
 
 /** Keys whose lists are joined. Of any other key the last document wins. */
 export const listKeys = [
@@ -54,6 +55,7 @@ export function readCloudConfig(text: string): CloudConfigRead {
   if (!isMap(contents)) return { problem: "it is YAML, but not a map at top level" };
   const unresolved = resolveAliases(document);
   if (unresolved !== undefined) return { problem: unresolved };
+  if (isNestedTooDeeply(document)) return { problem: "it is nested too deeply" };
   if (!contents.items.every(({ key }) => isScalar(key)))
     return { problem: "a key at top level is not a plain text" };
   return { config: contents };

@@ -270,6 +270,7 @@ describe("bootstrap data that is too large to parse", () => {
   it.each([
     ["many items", `#cloud-config\n${items}`, "text/cloud-config"],
     ["more than 1 MiB", `#cloud-config\na: "${"x".repeat(1 << 20)}"\n`, "text/cloud-config"],
+    ["a list of cloud-config but no header", `runcmd: []\n${items}`, "text/cloud-config"],
     ["a jinja header", `## template: jinja\n#cloud-config\n${items}`, "text/jinja2"],
   ])("with %s is passed on unchanged, as a MIME part beside ours", (_, bootstrap, type) => {
     const made = compose(gzipSync(bootstrap)) as { userData: Uint8Array };
@@ -282,9 +283,18 @@ describe("bootstrap data that is too large to parse", () => {
     expect(content(ours)).toContain(additions.publicKey);
   });
 
-  it("without a header is passed on alone", () => {
-    const bootstrap = `runcmd: []\n${items}`;
+  it("of another system is passed on alone", () => {
+    const bootstrap = `machine: {}\n${items}`;
     expect(textOf(bootstrap) === bootstrap).toBe(true);
+  });
+
+  it.each([
+    [200, 1],
+    [20, 100_000],
+  ])("is rejected when %i levels would indent %i lines", (depth, lines) => {
+    const text = JSON.stringify("x\n".repeat(lines));
+    const bootstrap = `#cloud-config\n{a: ${"[".repeat(depth)}${text}${"]".repeat(depth)}}\n`;
+    expect(Object.values(compose(bootstrap))[0]).toBe("it is nested too deeply");
   });
 
   it("is rejected when aliases multiply a long text", () => {
