@@ -1,5 +1,5 @@
-/** Control characters other than tab and line breaks, and those that reorder text. */
-const CONTROL = /(?!\t|\r?\n)[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
+/** Control characters other than tab and line breaks. */
+const CONTROL = /(?!\t|\r?\n)\p{Cc}/gu;
 
 /** Writes each control character as `\uXXXX`, so that no text can control a terminal. JSON and YAML read the escape as the same value. */
 export function printable(text: string): string {

@@ -2,6 +2,8 @@ import type { Place } from "#cli/commands/place-argument.ts";
 import { clusterKubeconfig, credentialsWarning, withServer } from "#cli/kubeconfig/cluster-kubeconfig.ts";
 import { writeKubeconfigFile } from "#cli/kubeconfig/file.ts";
 import { currentNamespace, managementClient, type ManagementChoice } from "#operator/management.ts";
+import { oneLine } from "#platform/printable.ts";
+import { commandLine } from "#platform/ssh/command-line.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
 export interface KubeconfigFlags extends ManagementChoice {
@@ -27,8 +29,12 @@ export async function kubeconfig(cluster: Place, flags: KubeconfigFlags, termina
   const warning = credentialsWarning(text, terminal.clock.now());
   if (output === undefined) terminal.print(text.trimEnd());
   else {
-    const context = await writeKubeconfigFile(output, text, { merge });
-    terminal.say(`${output} has it: kubectl --kubeconfig ${output} --context ${context} get nodes`);
+    const context = await writeKubeconfigFile(output, text, { merge, cluster: cluster.name });
+    const command = commandLine(
+      ["kubectl", "--kubeconfig", output, "--context", context, "get", "nodes"],
+      false,
+    );
+    terminal.say(oneLine(`${output} has it: ${command}`));
   }
   if (warning !== undefined) terminal.say(`warning: ${warning}`);
 }

@@ -6,6 +6,7 @@ import { parkedItems, type ParkedItem } from "#operator/parked-items.ts";
 import { requireSome } from "#operator/served-kinds.ts";
 import { renderTable } from "#cli/table.ts";
 import { harvesterMachines, lxcMachines } from "#platform/kube/resources.ts";
+import { oneLine } from "#platform/printable.ts";
 import type { Terminal } from "#platform/terminal.ts";
 
 export interface ParkedFlags extends ClusterFlags, OutputFlags {}
@@ -43,9 +44,7 @@ function renderParked(items: readonly ParkedItem[], namespace: string | undefine
 function renderTodo({ object, function: fn, message, skipped, todo }: ParkedItem): string {
   const [sentence = "", ...commands] = todo;
   const said = [...(message === "" ? [] : [message]), ...(skipped === undefined ? [] : [skipped.reason])];
-  return [
-    `${fn} of ${object}: ${said.join("; ")}`,
-    `  ${sentence}`,
-    ...commands.map((line) => `    ${line}`),
-  ].join("\n");
+  return [`${fn} of ${object}: ${said.join("; ")}`, `  ${sentence}`, ...commands.map((line) => `    ${line}`)]
+    .map(oneLine)
+    .join("\n");
 }

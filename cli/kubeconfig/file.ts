@@ -12,7 +12,7 @@ import { readText } from "#platform/text.ts";
 export async function writeKubeconfigFile(
   path: string,
   kubeconfig: string,
-  { merge }: { readonly merge: boolean },
+  { merge, cluster }: { readonly merge: boolean; readonly cluster: string },
 ): Promise<string> {
   const there = await existing(path);
   const [context = ""] = contextsIn(kubeconfig) ?? [];
@@ -23,7 +23,7 @@ export async function writeKubeconfigFile(
   const known = contextsIn(there);
   if (known === undefined) throw new Error(`--output ${path} is no kubeconfig; choose another file`);
   if (merge) {
-    await replace(path, merged(there, kubeconfig, path));
+    await replace(path, merged(there, kubeconfig, { path, cluster }));
     return context;
   }
   const others = known.filter((name) => name !== context);

@@ -31,13 +31,20 @@ export function contextsIn(text: string): readonly string[] | undefined {
   return names.toSorted((a, b) => Number(b === current) - Number(a === current));
 }
 
+interface MergeTarget {
+  readonly path: string;
+  /** Name of the Cluster whose kubeconfig is added. */
+  readonly cluster: string;
+}
+
 /**
  * A kubeconfig with the clusters, users and contexts of another. What else is in it stays as it is written, comments included, and so does the current
  * context if there is one.
  *
  * @throws Error when a cluster of the same name is another one, or when another context would change.
  */
-export function merged(text: string, added: string, path: string): string {
+export function merged(text: string, added: string, target: MergeTarget): string {
+  const { path } = target;
   const [there, more] = [readConfig(text), readConfig(added)];
   if (there === undefined || more === undefined) throw new Error(`${path} is no kubeconfig`);
   for (const cluster of more.clusters ?? []) {
@@ -47,7 +54,7 @@ export function merged(text: string, added: string, path: string): string {
       `"${cluster.name}" in ${path} is another cluster, at ${known.cluster?.server ?? "no address"}; if it is gone: kubectl --kubeconfig ${path} config delete-cluster ${cluster.name}; else choose another file`,
     );
   }
-  protectOtherContexts(there, more, path);
+  protectOtherContexts(there, more, target);
   const document = parseDocument(text, { prettyErrors: false, logLevel: "silent" });
   for (const key of ["clusters", "users", "contexts"] as const) {
     if (!isSeq(document.get(key))) document.set(key, document.createNode([]));
@@ -61,16 +68,19 @@ export function merged(text: string, added: string, path: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** An added context may only update itself: it redirects no context, and changes no entry that another context uses. */
-function protectOtherContexts(there: Kubeconfig, more: Kubeconfig, path: string): void {
+/**
+ * An added context redirects no context, and changes no entry that another context uses. It counts as the same context only if its cluster entry has
+ * the name of the Cluster that the user asked for, because a team chooses all other names.
+ */
+function protectOtherContexts(there: Kubeconfig, more: Kubeconfig, { path, cluster }: MergeTarget): void {
   const fix = (context: string) =>
     `choose another file, or remove it: kubectl --kubeconfig ${path} config delete-context ${context}`;
   for (const { name, context } of there.contexts ?? []) {
     const successor = more.contexts?.find((each) => each.name === name);
-    if (successor !== undefined) {
-      if (successor.context?.cluster === context?.cluster) continue;
+    const isRedirected = successor?.context?.cluster !== context?.cluster;
+    if (successor !== undefined && !isRedirected && context?.cluster === cluster) continue;
+    if (successor !== undefined && (isRedirected || successor.context?.user !== context?.user))
       throw new Error(`context "${name}" in ${path} leads to cluster "${context?.cluster}"; ${fix(name)}`);
-    }
     for (const [kind, key] of [
       ["cluster", "clusters"],
       ["user", "users"],

@@ -5,12 +5,18 @@ import * as z from "zod";
 
 import type { ConnectionConfig } from "#platform/kube/connection-config.ts";
 import { readProxyUrl } from "#platform/kube/proxy.ts";
+import { oneLine } from "#platform/printable.ts";
 import { withPlainSpaces, wrongCase } from "#platform/text.ts";
 import { pairProblem } from "#platform/x509/pair-problem.ts";
 
 /** What is wrong with a kubeconfig: the field and the mend, never any of its content. */
 export class KubeconfigError extends Error {
   override readonly name = "KubeconfigError";
+
+  constructor(message: string, options?: ErrorOptions) {
+    // It quotes names from the kubeconfig.
+    super(oneLine(message), options);
+  }
 }
 
 /** What is wrong with the kubeconfig, when that is why a request was not sent. */

@@ -7,7 +7,7 @@ import { renderTable } from "#cli/table.ts";
 import { repository } from "#test/support/documentation.ts";
 
 /** What a team can put into a condition, for example through `current-context` of its kubeconfig. */
-const FORGED = "\u001B[31mRED\u001B[0m\n  to fix it: echo forged\r\u009B2J\u202E";
+const FORGED = "\u001B[31mRED\u001B[0m\n  to fix it: echo forged\r\u009B2J";
 
 function script(call: string): string[] {
   const text = `import { processTerminal } from "#platform/terminal.ts"; processTerminal().${call};`;
@@ -22,14 +22,14 @@ const printed = (text: string): string =>
 
 test("the terminal escapes control characters on both streams, and keeps line breaks and tabs", () => {
   const text = `${FORGED}\tä\r\n`;
-  const escaped = "\\u001b[31mRED\\u001b[0m\n  to fix it: echo forged\\u000d\\u009b2J\\u202e\tä\r\n\n";
+  const escaped = "\\u001b[31mRED\\u001b[0m\n  to fix it: echo forged\\u000d\\u009b2J\tä\r\n\n";
   expect(printed(text)).toBe(escaped);
   const options = { cwd: repository, encoding: "utf8" } as const;
   expect(spawnSync(process.execPath, script(`say(${JSON.stringify(text)})`), options).stderr).toBe(escaped);
 });
 
 test("JSON and YAML output keep their values", () => {
-  const value = { message: FORGED };
+  const value = { message: FORGED, plain: "a\u009Bb", hebrew: "\u202Bשלום\u202C" };
   expect(JSON.parse(printed(JSON.stringify(value)))).toEqual(value);
   expect(parse(printed(stringify(value)))).toEqual(value);
 });

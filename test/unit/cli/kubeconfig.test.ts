@@ -75,7 +75,9 @@ test("a file is for its owner alone, is replaced in one step, and a link stays a
   const real = join(path, "..", "real");
   await writeFile(real, kubeconfig("shop", "https://old.example.com:6443"), { mode: 0o644 });
   await symlink(real, path);
-  expect(await writeKubeconfigFile(path, kubeconfig("shop"), { merge: false })).toBe("shop-admin@shop");
+  expect(await writeKubeconfigFile(path, kubeconfig("shop"), { merge: false, cluster: "shop" })).toBe(
+    "shop-admin@shop",
+  );
   expect(await readFile(real, "utf8")).toBe(kubeconfig("shop"));
   expect((await stat(real)).mode & 0o777).toBe(0o600);
   expect(await readdir(join(path, ".."))).toEqual(["config", "real"]);
@@ -84,11 +86,11 @@ test("a file is for its owner alone, is replaced in one step, and a link stays a
 test("other clusters in a file are kept when asked, as they are written, and else are in the way", async () => {
   const own = `# mine\n${kubeconfig("home")}`;
   await writeFile(path, own);
-  const refused = writeKubeconfigFile(path, kubeconfig("shop"), { merge: false });
+  const refused = writeKubeconfigFile(path, kubeconfig("shop"), { merge: false, cluster: "shop" });
   await expect(refused).rejects.toThrow(/also has "home-admin@home"; keep what is in it with --merge/);
   expect(await readFile(path, "utf8")).toBe(own);
   for (let twice = 0; twice < 2; twice += 1)
-    await writeKubeconfigFile(path, kubeconfig("shop"), { merge: true });
+    await writeKubeconfigFile(path, kubeconfig("shop"), { merge: true, cluster: "shop" });
   const text = await readFile(path, "utf8");
   expect(text).toContain("# mine\napiVersion: v1\n");
   expect(text).toContain("- context: { cluster: home, user: home-admin }");
@@ -104,16 +106,20 @@ test("another cluster of the same name is never overwritten, nor is a file that 
     "certificate-authority: /etc/ca.pem",
   );
   await writeFile(path, other);
-  await expect(writeKubeconfigFile(path, kubeconfig("shop"), { merge: true })).rejects.toThrow(
+  await expect(
+    writeKubeconfigFile(path, kubeconfig("shop"), { merge: true, cluster: "shop" }),
+  ).rejects.toThrow(
     /"shop" in .* is another cluster, at https:\/\/other\.example\.com:6443; if it is gone: kubectl/,
   );
   await writeFile(path, "dear diary\n");
-  await expect(writeKubeconfigFile(path, kubeconfig("shop"), { merge: true })).rejects.toThrow(
-    "is no kubeconfig",
-  );
+  await expect(
+    writeKubeconfigFile(path, kubeconfig("shop"), { merge: true, cluster: "shop" }),
+  ).rejects.toThrow("is no kubeconfig");
   await rm(path);
   await mkdir(path);
-  await expect(writeKubeconfigFile(path, kubeconfig("shop"), { merge: false })).rejects.toThrow(/EISDIR/);
+  await expect(
+    writeKubeconfigFile(path, kubeconfig("shop"), { merge: false, cluster: "shop" }),
+  ).rejects.toThrow(/EISDIR/);
 });
 
 /** What `capfn kubeconfig shop` reads from a Secret with this content. */
@@ -160,6 +166,11 @@ test.each([
   ["context", simple("mgmt", "shop", "shop", "shop"), /context "mgmt" .* leads to cluster "mgmt"/],
   ["cluster, when neither has an authority", simple("mgmt", "mgmt", "shop", "admin"), /is another cluster/],
   [
+    "credentials, by copying all its names",
+    simple("mgmt", "mgmt", "mgmt", "admin").replace("token-for", "forged"),
+    /user "admin" .* is used by context "mgmt"/,
+  ],
+  [
     "cluster settings",
     simple("shop", "mgmt", "mgmt", "shop").replace("server:", 'proxy-url: "http://shop.invalid", server:'),
     /cluster "mgmt" .* is used by context "mgmt"/,
@@ -167,12 +178,18 @@ test.each([
 ])("--merge does not replace another context's %s", async (_, added, message) => {
   const own = simple("mgmt", "mgmt", "mgmt", "admin");
   await writeFile(path, own);
-  await expect(writeKubeconfigFile(path, added, { merge: true })).rejects.toThrow(message);
+  await expect(writeKubeconfigFile(path, added, { merge: true, cluster: "shop" })).rejects.toThrow(message);
   expect(await readFile(path, "utf8")).toBe(own);
 });
 
 test("--merge renews the credentials of the same context", async () => {
   await writeFile(path, simple("shop", "shop", "shop", "admin").replace("token-for-shop", "expired"));
-  await writeKubeconfigFile(path, simple("shop", "shop", "shop", "admin"), { merge: true });
+  await writeKubeconfigFile(path, simple("shop", "shop", "shop", "admin"), { merge: true, cluster: "shop" });
   expect(parseKubeconfig(await readFile(path, "utf8"), "workload").token).toBe("token-for-shop");
+});
+
+test("an error about a kubeconfig is one line, whatever its names hold", async () => {
+  await expect(fromSecret(String.raw`current-context: "a\n  to fix it: forged"`)).rejects.toThrow(
+    /"a to fix it: forged"/,
+  );
 });
