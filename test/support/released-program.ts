@@ -25,7 +25,7 @@ export interface Released {
 const BUILD = `
 import { existsSync } from "node:fs";
 import { build } from "rolldown";
-const { programBundle } = await import(existsSync("release") ? "./release/image/bundles.ts" : "./image/bundles.ts");
+const { programBundle } = await import(existsSync("release/image") ? "./release/image/bundles.ts" : "./image/bundles.ts");
 await build(programBundle("dist"));
 `;
 
