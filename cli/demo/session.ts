@@ -79,7 +79,7 @@ export async function openSession(
   });
   stack.defer(() => hub.stop());
 
-  const { ingressConfig, tokenFile } = await writeIngressConfig(lab.management.directory, times);
+  const { ingressConfig, tokenFile } = await writeIngressConfig(lab.management.directory);
   const ingressBindAddress = `127.0.0.1:${await freePort()}`;
   const flags = { ingressBindAddress, ingressConfig, ledgerNamespace: NAMESPACE, requestRate: 200 };
   const ingress = await startIngress(flags, { ...process, running: () => hub });
@@ -108,15 +108,13 @@ export async function openSession(
   };
 }
 
-async function writeIngressConfig(directory: string, times: SimulatorTimes) {
+async function writeIngressConfig(directory: string) {
   const tokenFile = join(directory, "alertmanager.token");
   const ingressConfig = join(directory, "ingress.yaml");
   await writeFile(tokenFile, randomBytes(16).toString("hex"), { mode: 0o600 });
   const senders = [{ name: "alertmanager", tokenFile, paths: ["/alerts"] }];
-  // The default policy would leave a machine alone for ten minutes after its start.
-  const rebootMs = times.stopAfterMs + times.runningAfterMs + times.nodeAfterMs;
-  const stepTimeoutSeconds = Math.ceil(rebootMs / 1000) + 8;
-  const remediation = { steps: ["Reboot"], stepTimeoutSeconds, maxAttempts: 5, cooldownSeconds: 0 };
+  // capfn leaves a machine alone after its start, for the longer of these two times. By default that is ten minutes.
+  const remediation = { stepTimeoutSeconds: 10, cooldownSeconds: 0 };
   await writeFile(ingressConfig, stringify({ senders, remediation }));
   return { ingressConfig, tokenFile };
 }

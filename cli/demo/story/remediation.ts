@@ -1,5 +1,5 @@
-import { remediationRequestSchema } from "#api/remediation-request.ts";
-import type { RemediationStatus } from "#api/remediation.ts";
+import { type RemediationRequest, remediationRequestSchema } from "#api/remediation-request.ts";
+import type { RemediationPhase } from "#api/remediation.ts";
 import { alert } from "#cli/actions/alert.ts";
 import { emit } from "#cli/actions/emit.ts";
 import type { Session } from "#cli/demo/session.ts";
@@ -15,7 +15,12 @@ export async function sendAlert(session: Session): Promise<string> {
   await lab.kubelets?.setReady(node, false);
   const flags = { ...ingress, node, cluster: CLUSTER, namespace: NAMESPACE };
   await alert("KubeNodeNotReady", flags, silent(session));
-  const { steps = [] } = await untilRemediated(session, node);
+  // The ingress's short timeout only served to start the reboot early. KubeVirt's backoff alone can exceed it.
+  const { metadata } = await untilRequest(session, node, ["Running", "Succeeded"]);
+  await lab.client.management.mergePatch(remediationRequests, metadata, {
+    spec: { stepTimeoutSeconds: 300 },
+  });
+  const { steps = [] } = (await untilRequest(session, node, ["Succeeded"])).status ?? {};
   return `${node} is Ready again after ${steps.map(({ name }) => name).join(", ")}.`;
 }
 
@@ -29,21 +34,25 @@ export async function injectEvent(session: Session): Promise<string> {
     timeoutSeconds: 60,
   };
   await emit("node.unhealthy", flags, silent(session));
-  const { steps = [] } = await untilRemediated(session, name);
+  const { steps = [] } = (await untilRequest(session, name, ["Succeeded"])).status ?? {};
   return `An event is only a hint. The function found ${name} healthy and took ${steps.length} steps.`;
 }
 
-/** Resolves to the status of the machine's RemediationRequest once it has succeeded. */
-async function untilRemediated(session: Session, machine: string): Promise<RemediationStatus> {
-  let found: RemediationStatus = {};
-  await session.until(`the RemediationRequest for ${machine} has succeeded`, async () => {
+/** Resolves to the machine's RemediationRequest once it is in one of these phases. */
+async function untilRequest(
+  session: Session,
+  machine: string,
+  phases: readonly RemediationPhase[],
+): Promise<RemediationRequest> {
+  let found: unknown;
+  await session.until(`the RemediationRequest for ${machine} is ${phases.join(" or ")}`, async () => {
     for await (const object of session.lab.client.management.list(remediationRequests)) {
-      const { status } = remediationRequestSchema.parse(object);
-      if (status?.target?.machine === machine) found = status;
+      const { target, phase = "Pending" } = remediationRequestSchema.parse(object).status ?? {};
+      if (target?.machine === machine && phases.includes(phase)) found = object;
     }
-    return found.phase === "Succeeded";
+    return found !== undefined;
   });
-  return found;
+  return remediationRequestSchema.parse(found);
 }
 
 /** Standard output is reserved for `--json`. */
