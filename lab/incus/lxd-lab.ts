@@ -42,18 +42,17 @@ export interface LxdLab extends AsyncDisposable {
 /**
  * What only the daemon sees: the packages as if they were installed, and a /sys of its network with the cgroups of this machine.
  * - A fake `modprobe` if the running kernel has no modules. /lib/modules itself proves nothing, because kind leaves an empty one.
- * - A range of subordinate ids for root. `newuidmap` demands one wherever it is installed, as it is with mmdebstrap.
+ * - No `newuidmap`: overlay whiteouts hide it. It comes with mmdebstrap, and would demand a range for root in /etc/subuid.
  */
 const DAEMON = `set -e
-mount -t overlay overlay -o "lowerdir=$1/usr:/usr" /usr
+mkdir -p "$2/hidden/bin"; mknod "$2/hidden/bin/newuidmap" c 0 0; mknod "$2/hidden/bin/newgidmap" c 0 0
+mount -t overlay overlay -o "lowerdir=$2/hidden:$1/usr:/usr" /usr
 cgroups=/sys/fs/cgroup
 if [ -e "$1/${CGROUP2_ONLY}" ] && [ -d $cgroups/unified ]; then cgroups=$cgroups/unified; fi
 mkdir "$2/sys"; mount -t sysfs sysfs "$2/sys"; mount --rbind $cgroups "$2/sys/fs/cgroup"; mount --rbind "$2/sys" /sys
 ip link set lo up
 until ip link set uplink up 2> /dev/null; do sleep 0.05; done
 if [ ! -d "/lib/modules/$(uname -r)" ]; then mkdir "$2/bin"; ln -s /bin/true "$2/bin/modprobe"; PATH=$2/bin:$PATH; fi
-echo root:1000000:1000000000 > "$2/subids"
-for file in /etc/subuid /etc/subgid; do [ ! -e $file ] || mount --bind "$2/subids" $file; done
 ulimit -n 1048576 2> /dev/null || true
 export LXD_DIR="$2" INCUS_DIR="$2"
 while :; do "$3" --group root & echo $! > "$2/daemon"; wait $! || true; done`;
